@@ -18,13 +18,11 @@ import org.HdrHistogram.Histogram;
 /// **Thread**: the worker's, except [#frames].
 final class Circulation implements Pump {
   /// Two local addresses, and IEEE 802's type for local experiments.
-  private static final String TEST_HEADER = "02000000000202000000000188b5";
+  private static final byte[] HEADER = HexFormat.of().parseHex("02000000000202000000000188b5");
 
   private static final int DIGITS = 3;
 
   private final Port port;
-  private final Port back;
-  private final byte[] header;
   private final FramePool pool;
   private final Frame[] batch = new Frame[Cable.BATCH];
   private final Counter frames = new Counter("frames");
@@ -36,15 +34,7 @@ final class Circulation implements Pump {
   /// @param port that is up
   /// @param pool for the first frames
   Circulation(Port port, FramePool pool) {
-    this(port, port, pool, HexFormat.of().parseHex(TEST_HEADER));
-  }
-
-  /// @param back returns the frames; another pump must flush it, unless it is `port`
-  /// @param header the first bytes of each frame
-  Circulation(Port port, Port back, FramePool pool, byte[] header) {
     this.port = port;
-    this.back = back;
-    this.header = header;
     this.pool = pool;
     nanos.setAutoResize(true);
   }
@@ -59,7 +49,7 @@ final class Circulation implements Pump {
     nanos.reset();
     for (int i = 0; i < count; i++) {
       Frame frame = Objects.requireNonNull(pool.take(), "all earlier frames came back");
-      frame.write(Arrays.copyOf(header, bytes));
+      frame.write(Arrays.copyOf(HEADER, bytes));
       batch[0] = frame;
       port.send(batch, 1);
     }
@@ -84,7 +74,7 @@ final class Circulation implements Pump {
 
   @Override
   public int pump() {
-    int count = back.receive(batch, Math.min(Cable.BATCH, port.room()));
+    int count = port.receive(batch, Math.min(Cable.BATCH, port.room()));
     if (count > 0) {
       if (timed) {
         long now = System.nanoTime();

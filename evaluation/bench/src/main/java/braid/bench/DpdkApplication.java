@@ -1,5 +1,6 @@
 package braid.bench;
 
+import braid.ssi.BondMode;
 import braid.vm.Child;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
@@ -65,7 +66,10 @@ final class DpdkApplication implements End {
     static Setup bonding(Path first, Path second) {
       return new Setup(
           List.of(
-              port(0, first) + ",server=1", port(1, second) + ",server=1", tap(), Testpmd.bond()),
+              port(0, first) + ",server=1",
+              port(1, second) + ",server=1",
+              tap(),
+              Testpmd.bond(BondMode.ACTIVE_BACKUP, 2)),
           "0xc",
           List.of("set bonding mon_period 3 10"));
     }

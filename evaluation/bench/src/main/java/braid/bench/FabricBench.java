@@ -134,7 +134,7 @@ final class FabricBench {
       a.address("v0", ADDRESS_A + "/24");
       b.address("v0", ADDRESS_B + "/24");
       certificates(testbed.directory());
-      Path tunnel = UdpTunnel.compile(testbed.directory());
+      Path tunnel = CProgram.udpTunnel(testbed.directory());
       FabricLatency.Ends ends = new FabricLatency.Ends(testbed, a, b, ADDRESS_B, options.transport);
       try (PeerProcess sink = ends.spinning("sink", PORT, options.spin);
           PeerProcess source = ends.spinning("source", PORT, options.spin);

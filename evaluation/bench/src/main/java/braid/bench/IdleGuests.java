@@ -7,12 +7,18 @@ import braid.kernel.uring.IoUring;
 import braid.port.Clock;
 import braid.port.FramePool;
 import braid.port.Worker;
+import braid.vm.JavaProcess;
+import braid.vm.Testbed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Guests that are attached and silent, all in one process: our driver on a device of each. They
 /// take the broadcasts of others, as a guest's kernel does; otherwise the node would have to wait
@@ -23,8 +29,37 @@ final class IdleGuests {
   private static final int QUEUE = 64;
   private static final long BYTES_EACH = 1 << 20;
   static final int GUESTS_MAX = 1_000;
+  private static final int SECONDS = 60;
+  private static final Pattern ATTACHED = Pattern.compile("attached\n");
 
   private IdleGuests() {}
+
+  /// Attaches a silent guest to each socket.
+  ///
+  /// @param processCount so many processes share them
+  /// @return the seconds that it took
+  static double attach(Testbed testbed, List<Path> sockets, int processCount) {
+    List<String> line = JavaProcess.line(IdleGuests.class, List.of());
+    List<PeerProcess> processes =
+        IntStream.range(0, processCount)
+            .mapToObj(_ -> testbed.own(PeerProcess.start("idle guests", line)))
+            .toList();
+    processes.forEach(process -> process.await(Pattern.compile("ready\n"), SECONDS));
+    long began = System.nanoTime();
+    // One call for each process, because a second one would discard the first answers.
+    for (int i = 0; i < processCount; i++) {
+      processes
+          .get(i)
+          .say(
+              IntStream.iterate(i, n -> n < sockets.size(), n -> n + processCount)
+                  .mapToObj(n -> sockets.get(n).toString())
+                  .collect(Collectors.joining("\n")));
+    }
+    for (int i = 0; i < sockets.size(); i++) {
+      processes.get(i % processCount).await(ATTACHED, SECONDS);
+    }
+    return (System.nanoTime() - began) / 1e9;
+  }
 
   /// See the class.
   public static void main(String[] args) throws IOException {

@@ -51,7 +51,7 @@ final class LatencyBench {
     testbed.own(new OwnPriority());
     testbed.own(new HugePages(Testpmd.HUGE_PAGES));
     Path vhost = testbed.directory().resolve("vhost");
-    Side.Device peer = new Side.NetVhost(List.of(vhost), Contest.DEVICE_CPU);
+    Side.Subject peer = Testpmd.netVhost(List.of(vhost), Contest.DEVICE_CPU);
     return new Match(
         tasks("polling", "at most 1", "at most 3"),
         List.of(
@@ -79,19 +79,21 @@ final class LatencyBench {
 
   private Entrant braid(Testbed testbed, long spinNanos) {
     Path socket = testbed.directory().resolve("braid" + spinNanos);
-    Side.Device device = new Side.Braid(socket, Contest.DEVICE_CPU, spinNanos, List.of());
+    List<String> line =
+        JavaProcess.line(LoopBackend.class, List.of(), socket.toString(), Long.toString(spinNanos));
+    Side.Subject device = new Side.Braid(line, Contest.DEVICE_CPU);
     return side(testbed, "Braid", device, socket, spinNanos);
   }
 
   private Entrant side(
-      Testbed testbed, String name, Side.Device device, Path socket, long spinNanos) {
+      Testbed testbed, String name, Side.Subject device, Path socket, long spinNanos) {
     testbed.own(device);
     BraidDriver driver = testbed.own(new BraidDriver(socket, Contest.FRONT_CPU, spinNanos));
     device.stop();
     return new Entrant(name, () -> measure(device, driver));
   }
 
-  private double[] measure(Side.Device device, BraidDriver driver) {
+  private double[] measure(Side.Subject device, BraidDriver driver) {
     device.start();
     driver.start(FRAME_BYTES, 1);
     Side.sleep(millis());

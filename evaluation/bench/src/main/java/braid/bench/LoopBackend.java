@@ -8,13 +8,11 @@ import braid.port.Clock;
 import braid.port.Worker;
 import braid.port.pipe.Echo;
 import com.sun.management.ThreadMXBean;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /// Our device as a process: a vhost-user server that returns all frames, on one worker.
 ///
@@ -32,7 +30,8 @@ final class LoopBackend {
   /// Starts before frames and bytes are counted, so that classes are loaded and code is compiled.
   private static final int WARM_STARTS = 4;
 
-  private final Echo echo;
+  private final LongSupplier allFrames;
+  private final LongSupplier allBatches;
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private final Brake brake;
   private int starts;
@@ -44,8 +43,9 @@ final class LoopBackend {
   /// What the worker had done at a moment.
   private record Mark(long frames, long batches, long bytes) {}
 
-  private LoopBackend(Worker worker, Echo echo) {
-    this.echo = echo;
+  private LoopBackend(Worker worker, LongSupplier frames, LongSupplier batches) {
+    this.allFrames = frames;
+    this.allBatches = batches;
     this.brake = new Brake(worker);
   }
 
@@ -65,16 +65,19 @@ final class LoopBackend {
       try (VhostUserEndpoint server =
           new VhostUserEndpoint(settings, device, worker, Clock.SYSTEM, () -> false)) {
         server.start();
-        LoopBackend backend = new LoopBackend(worker, echo);
-        System.out.println("ready");
-        BufferedReader in =
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-          System.out.println(backend.answer(line));
-        }
-        backend.start();
+        serve(worker, echo::frames, echo::batches);
       }
     }
+  }
+
+  /// Answers the commands until the input ends, for any worker that returns frames.
+  static void serve(Worker worker, LongSupplier frames, LongSupplier batches) {
+    LoopBackend backend = new LoopBackend(worker, frames, batches);
+    IO.println("ready");
+    for (String line = IO.readln(); line != null; line = IO.readln()) {
+      IO.println(backend.answer(line));
+    }
+    backend.start();
   }
 
   private String answer(String command) {
@@ -117,6 +120,8 @@ final class LoopBackend {
 
   private Mark mark() {
     return new Mark(
-        echo.frames(), echo.batches(), threads.getThreadAllocatedBytes(brake.thread().threadId()));
+        allFrames.getAsLong(),
+        allBatches.getAsLong(),
+        threads.getThreadAllocatedBytes(brake.thread().threadId()));
   }
 }

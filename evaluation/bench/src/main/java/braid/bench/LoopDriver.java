@@ -11,19 +11,14 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /// Our driver as a process: the front-end of a device that returns all frames ([Circulation]).
 ///
-/// Driven over standard input: `start BYTES COUNT`, `stop`, `frames`, `times`. Between measurements
+/// Driven over standard input: `start BYTES COUNT`, `stop`, `times`. Between measurements
 /// it sleeps.
 final class LoopDriver {
   /// The worker's thread, as the kernel shows it.
   static final String WORKER = "bench-driver";
-
-  /// Frames under way that fill the rings: a buffer that is being sent cannot receive.
-  static final int FRAMES = 128;
 
   private static final int RING = 256;
   private static final int FRAME_BYTES = 2048;
@@ -32,19 +27,18 @@ final class LoopDriver {
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
   private final Worker worker;
-  private final List<Circulation> circulations;
+  private final Circulation circulation;
   private final Brake brake;
 
-  LoopDriver(Worker worker, List<Circulation> circulations) {
+  private LoopDriver(Worker worker, Circulation circulation) {
     this.worker = worker;
-    this.circulations = circulations;
+    this.circulation = circulation;
     this.brake = new Brake(worker);
   }
 
   /// See the class.
   ///
-  /// @param args the socket's path; how many ns the worker looks for frames before it sleeps;
-  ///     optionally a second socket, and the [SwitchTraffic] between the two
+  /// @param args the socket's path; how many ns the worker looks for frames before it sleeps
   public static void main(String[] args) throws IOException {
     IoUring ring = new IoUring(URING_OPERATIONS);
     try (DmaMemory memory = DmaMemory.shared(DmaMemory.BYTES_DEFAULT);
@@ -52,26 +46,16 @@ final class LoopDriver {
       VirtioNetPort port = BenchDriver.open(Path.of(args[0]), memory, worker, RING);
       FramePool pool =
           new FramePool(memory.take(FramePool.bytesFor(RING, FRAME_BYTES), 64), FRAME_BYTES, 0);
-      List<VirtioNetPort> ports = new ArrayList<>(List.of(port));
-      List<Circulation> circulations = List.of(new Circulation(port, pool));
-      if (args.length > 2) {
-        VirtioNetPort other = BenchDriver.open(Path.of(args[2]), memory, worker, RING);
-        SwitchTraffic traffic = SwitchTraffic.of(args[3]);
-        ports.add(other);
-        circulations =
-            List.of(
-                new Circulation(port, other, pool, traffic.header(0)),
-                new Circulation(other, port, pool, traffic.header(1)));
-      }
-      circulations.forEach(worker::add);
+      Circulation circulation = new Circulation(port, pool);
+      worker.add(circulation);
       worker.start();
-      worker.submit(() -> ports.forEach(each -> each.watch(ring)));
-      new LoopDriver(worker, circulations).serve();
-      worker.run(() -> ports.forEach(VirtioNetPort::close));
+      worker.submit(() -> port.watch(ring));
+      new LoopDriver(worker, circulation).serve();
+      worker.run(port::close);
     }
   }
 
-  void serve() throws IOException {
+  private void serve() throws IOException {
     System.out.println("ready");
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -85,18 +69,13 @@ final class LoopDriver {
     return switch (command[0]) {
       case "start" -> start(Integer.parseInt(command[1]), Integer.parseInt(command[2]));
       case "stop" -> stop();
-      case "frames" -> "frames " + frames() + " at " + System.nanoTime();
-      case "times" -> RoundTrips.line(worker.call(() -> circulations.getFirst().nanos().copy()));
+      case "times" -> RoundTrips.line(worker.call(() -> circulation.nanos().copy()));
       default -> "unknown command " + command[0];
     };
   }
 
-  private long frames() {
-    return circulations.stream().mapToLong(Circulation::frames).sum();
-  }
-
   private String stop() {
-    worker.run(() -> circulations.forEach(Circulation::end));
+    worker.run(circulation::end);
     Side.sleep(SETTLE_MILLIS); // all frames come back
     brake.pull();
     return "done";
@@ -105,13 +84,13 @@ final class LoopDriver {
   /// A device may lose frames while it starts.
   private String start(int bytes, int count) {
     brake.release();
-    long before = frames();
+    long before = circulation.frames();
     long began = System.nanoTime();
-    while (frames() == before) {
+    while (circulation.frames() == before) {
       if (System.nanoTime() - began > PATIENCE_NANOS) {
         throw new IllegalStateException("no frame comes back from the device");
       }
-      worker.run(() -> circulations.forEach(each -> each.begin(bytes, count)));
+      worker.run(() -> circulation.begin(bytes, count));
       Side.sleep(SETTLE_MILLIS);
     }
     return "done";

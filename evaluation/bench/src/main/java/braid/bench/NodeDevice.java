@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /// A `braid node` with its guests on one NIC, in a network namespace of its own, which ends with
 /// it. It sleeps by itself when its guests are silent.
-final class NodeDevice implements Side.Device {
+final class NodeDevice implements Side.Subject {
   private static final int SECONDS = 60;
   private static final Pattern READY = Pattern.compile("node is ready");
 
@@ -19,16 +19,17 @@ final class NodeDevice implements Side.Device {
 
   /// Starts it.
   ///
-  /// @param directory for its control socket
-  /// @param sockets   one for each guest
+  /// @param sockets   one for each guest; its control socket is beside them
   /// @param cpu       of its worker
   /// @param jvm       more arguments of its JVM, with spaces between them; may be empty
-  NodeDevice(Path directory, List<Path> sockets, int cpu, String jvm) {
+  /// @param unguarded so many of the first guests have no anti-spoofing
+  NodeDevice(List<Path> sockets, int cpu, String jvm, int unguarded) {
     List<String> command = new ArrayList<>(List.of("unshare", "--net", "--"));
     if (!jvm.isEmpty()) {
       command.addAll(List.of("env", "BRAID_JAVA_OPTIONS=" + jvm));
     }
-    command.addAll(command("tap:brd-a0", directory.resolve("control"), sockets));
+    Path control = sockets.getFirst().resolveSibling("control");
+    command.addAll(command("tap:brd-a0", control, sockets, unguarded));
     node = PeerProcess.start("braid node", command);
     long found;
     try {
@@ -49,7 +50,7 @@ final class NodeDevice implements Side.Device {
   /// @return ready
   static PeerProcess start(Path directory, Namespace host, String nic, Path socket) {
     Path control = directory.resolve(socket.getFileName() + "-control");
-    return start(host, command(nic, control, List.of(socket)));
+    return start(host, command(nic, control, List.of(socket), 0));
   }
 
   /// The same with any command line of `braid node`.
@@ -64,12 +65,13 @@ final class NodeDevice implements Side.Device {
     }
   }
 
-  private static List<String> command(String nic, Path control, List<Path> sockets) {
+  private static List<String> command(String nic, Path control, List<Path> sockets, int unguarded) {
     List<String> command = BraidProgram.command("node", "--node", "bench", "--nic", "a0=" + nic);
     command.add("--control=" + control);
     for (int i = 0; i < sockets.size(); i++) {
       command.add("--guest");
-      command.add("g%d=%s,nic=a0,mac=%s".formatted(i, sockets.get(i), Testpmd.mac(i)));
+      String guard = i < unguarded ? ",anti-spoof=off" : "";
+      command.add("g%d=%s,nic=a0,mac=%s%s".formatted(i, sockets.get(i), Testpmd.mac(i), guard));
     }
     return command;
   }

@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
-/// The valid pairs of one path and frame size, by machine state.
+/// The valid pairs of one path and load, by machine state.
 final class PairStatistics {
   /// One pair: ours and the peer's rate in frames per second, measured in the same state.
   ///
   /// @param fork which start of all processes
   /// @param ours frames per second
   /// @param peer frames per second
-  record Pair(int fork, double ours, double peer) {
+  /// @param base ours with one flow and two ports; 0 if that was not measured
+  record Pair(int fork, double ours, double peer, double base) {
     double ratio() {
       return ours / peer;
     }
@@ -33,6 +35,7 @@ final class PairStatistics {
   /// @param peerMpps  median rate of the peer
   /// @param pairs     how many pairs
   /// @param forks     from how many forks
+  /// @param relative  our rate as a multiple of the base's, if that was measured
   record Row(
       MachineState state,
       double median,
@@ -41,7 +44,8 @@ final class PairStatistics {
       double oursMpps,
       double peerMpps,
       int pairs,
-      int forks) {}
+      int forks,
+      @Nullable Spread relative) {}
 
   private final Map<MachineState, List<Pair>> pairs = new EnumMap<>(MachineState.class);
 
@@ -66,13 +70,14 @@ final class PairStatistics {
               median(list, Pair::ours) / 1e6,
               median(list, Pair::peer) / 1e6,
               list.size(),
-              forks.size()));
+              forks.size(),
+              list.getFirst().base > 0 ? Spread.of(list, pair -> pair.ours / pair.base) : null));
     }
     return rows;
   }
 
   /// The row as JSON fields.
-  static Map<String, Object> fields(String path, int size, Row row) {
+  static Map<String, Object> fields(String path, String size, Row row) {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("path", path);
     map.put("size", size);
@@ -84,6 +89,9 @@ final class PairStatistics {
     map.put("state", row.state().name());
     map.put("ours_mpps", row.oursMpps());
     map.put("peer_mpps", row.peerMpps());
+    if (row.relative != null) {
+      row.relative.fields(map, "relative");
+    }
     return map;
   }
 

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One controlling thread; a daemon thread collects the output.
 final class PeerProcess implements AutoCloseable {
+  /// How long a JVM under test may take to end: it may have to write a flight recording.
+  static final int JVM_EXIT_SECONDS = 20;
+
   private final String name;
   private final Process process;
   private final StringBuilder output = new StringBuilder();
@@ -177,18 +180,23 @@ final class PeerProcess implements AutoCloseable {
   /// Ends it as a person would, and waits until it has cleaned up.
   void end() {
     process.destroy();
-    close();
+    close(JVM_EXIT_SECONDS);
   }
 
   @Override
   public void close() {
+    close(2);
+  }
+
+  /// Ends its input, and kills it if it still runs after so many seconds.
+  void close(int seconds) {
     try {
       process.getOutputStream().close();
     } catch (IOException e) {
       // It has gone already.
     }
     try {
-      if (!process.waitFor(2, TimeUnit.SECONDS)) {
+      if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();
       }
     } catch (InterruptedException e) {

@@ -6,26 +6,22 @@ import java.util.Locale;
 /// The rings that the front-end asks for, in both sides of a comparison.
 enum RingKind {
   /// Split, mergeable receive buffers.
-  SPLIT("split-mrg", "packed_vq=0,mrg_rxbuf=1,in_order=0,vectorized=0"),
+  SPLIT("packed_vq=0,mrg_rxbuf=1,in_order=0,vectorized=0"),
   /// Packed, mergeable receive buffers.
-  PACKED("packed-mrg", "packed_vq=1,mrg_rxbuf=1,in_order=0,vectorized=0"),
+  PACKED("packed_vq=1,mrg_rxbuf=1,in_order=0,vectorized=0"),
   /// Packed; the device returns buffers in order.
-  PACKED_IN_ORDER("packed-in-order", "packed_vq=1,mrg_rxbuf=0,in_order=1,vectorized=0"),
+  PACKED_IN_ORDER("packed_vq=1,mrg_rxbuf=0,in_order=1,vectorized=0"),
   /// The same by vector instructions of the front-end (AVX-512): DPDK's fastest.
-  PACKED_VECTORIZED("packed-vectorized", "packed_vq=1,mrg_rxbuf=0,in_order=1,vectorized=1");
+  PACKED_VECTORIZED("packed_vq=1,mrg_rxbuf=0,in_order=1,vectorized=1");
 
-  /// Name on the command line.
+  /// Name on the command line and in the results.
   final String option;
-
-  /// Name in the results.
-  final String path;
 
   /// Properties of DPDK's virtio-user.
   final String properties;
 
-  RingKind(String path, String properties) {
+  RingKind(String properties) {
     this.option = name().toLowerCase(Locale.ROOT).replace('_', '-');
-    this.path = path;
     this.properties = properties;
   }
 

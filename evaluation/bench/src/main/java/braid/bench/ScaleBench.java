@@ -3,19 +3,15 @@ package braid.bench;
 import braid.bench.Comparison.Entrant;
 import braid.bench.Comparison.Match;
 import braid.bench.Comparison.Task;
+import braid.bench.Contest.Rig;
 import braid.vm.HugePages;
-import braid.vm.JavaProcess;
 import braid.vm.Testbed;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.DoubleSupplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// `bench scale`: what idle guests of a `braid node` cost, and what a busy one loses by them; then
 /// the same for flows and stations ([TableScale]). Each has a usual number, and ten times as many.
@@ -25,11 +21,10 @@ import java.util.stream.IntStream;
 /// guests has new nodes, because a guest costs something as soon as it is configured.
 final class ScaleBench {
   private static final int BUSY = 2;
-  private static final int FRAME_BYTES = 64;
-  private static final int WARM_SECONDS = 8;
+  private static final FrameLoad LOAD = new FrameLoad(List.of(64), 1, SwitchTraffic.IPV4);
+  private static final int WARM_MILLIS = 8_000;
   private static final int SETTLE_MILLIS = 500;
   private static final int IDLE_MILLIS = 5_000;
-  private static final int SECONDS = 60;
 
   /// Processes of idle guests. With a single one, 1,000 guests take 90 s to attach.
   private static final int ATTACHING = 5;
@@ -37,8 +32,6 @@ final class ScaleBench {
   /// The default heap admits fewer than 500 guests. It is there as a whole from the start, so that
   /// the growth of the process is memory outside the heap.
   private static final String FULL_HEAP = "-Xms256m -Xmx256m -XX:+AlwaysPreTouch";
-
-  private static final Pattern ATTACHED = Pattern.compile("attached\n");
 
   private final TurnOptions options;
   private final Comparison comparison;
@@ -63,9 +56,11 @@ final class ScaleBench {
     testbed.own(new OwnPriority());
     testbed.own(new HugePages(2 * Testpmd.HUGE_PAGES));
     String name = String.format(Locale.ROOT, "%,d idle guests", count);
-    Busy crowd = new Busy(testbed, "crowd", count);
-    double attachSeconds = attach(testbed, crowd.sockets.subList(BUSY, BUSY + count));
-    Busy alone = new Busy(testbed, "alone", 0);
+    Rig rig = new Rig(testbed, CProgram.generator(testbed.directory()), RingKind.SPLIT, List.of());
+    Busy crowd = new Busy(rig, count);
+    double attachSeconds =
+        IdleGuests.attach(testbed, crowd.sockets.subList(BUSY, BUSY + count), ATTACHING);
+    Busy alone = new Busy(rig, 0);
     List<Entrant> sides =
         List.of(
             Entrant.of("with them", () -> crowd.rate(options.seconds())),
@@ -75,36 +70,10 @@ final class ScaleBench {
     comparison.once(start, sides.subList(0, 1), List.of(crowd.startSeconds));
     Task attach = new Task(name + ": attaching, " + ATTACHING + " at a time", "s", "");
     comparison.once(attach, sides.subList(0, 1), List.of(attachSeconds));
-    crowd.rate(WARM_SECONDS);
-    crowd.whileStopped(() -> alone.rate(WARM_SECONDS));
+    crowd.warm();
+    crowd.whileStopped(alone::warm);
     costs(name, count, sides, crowd.node.use(), alone.node.use());
     return List.of(new Match(List.of(new Task(name + ": a busy guest", "Mpps", "")), sides));
-  }
-
-  /// Attaches a silent guest to each socket.
-  ///
-  /// @return the seconds that it took
-  private static double attach(Testbed testbed, List<Path> sockets) {
-    List<String> line = JavaProcess.line(IdleGuests.class, List.of());
-    List<PeerProcess> processes =
-        IntStream.range(0, ATTACHING)
-            .mapToObj(_ -> testbed.own(PeerProcess.start("idle guests", line)))
-            .toList();
-    processes.forEach(process -> process.await(Pattern.compile("ready\n"), SECONDS));
-    long began = System.nanoTime();
-    // One call for each process, because a second one would discard the first answers.
-    for (int i = 0; i < ATTACHING; i++) {
-      processes
-          .get(i)
-          .say(
-              IntStream.iterate(i, n -> n < sockets.size(), n -> n + ATTACHING)
-                  .mapToObj(n -> sockets.get(n).toString())
-                  .collect(Collectors.joining("\n")));
-    }
-    for (int i = 0; i < sockets.size(); i++) {
-      processes.get(i % ATTACHING).await(ATTACHED, SECONDS);
-    }
-    return (System.nanoTime() - began) / 1e9;
   }
 
   /// Measures processor time while nobody sends, and then the memory for each idle guest.
@@ -139,14 +108,16 @@ final class ScaleBench {
     final double startSeconds;
     private final Side side;
 
-    Busy(Testbed testbed, String name, int idle) throws IOException {
-      Path directory = Files.createDirectory(testbed.directory().resolve(name));
-      sockets = IntStream.range(0, BUSY + idle).mapToObj(i -> directory.resolve("s" + i)).toList();
+    Busy(Rig rig, int idle) throws IOException {
+      sockets = rig.sockets(BUSY + idle);
       long began = System.nanoTime();
-      node = new NodeDevice(directory, sockets, Contest.DEVICE_CPU, FULL_HEAP);
+      node = new NodeDevice(sockets, Contest.DEVICE_CPU, FULL_HEAP, 0);
       startSeconds = (System.nanoTime() - began) / 1e9;
-      side =
-          testbed.own(new Side(node, sockets.subList(0, BUSY), Contest.FRONT_CPU, RingKind.SPLIT));
+      side = rig.withGuests(node, sockets.subList(0, BUSY));
+    }
+
+    double warm() {
+      return side.warm(LOAD, WARM_MILLIS).pps();
     }
 
     /// Measures something else while this node takes no processor time from it.
@@ -162,7 +133,7 @@ final class ScaleBench {
     /// Mpps that come back to the guest. A sample counts even if the pollers had to share their
     /// processors, because the node's other threads are part of what idle guests cost.
     double rate(double seconds) {
-      return side.measure(FRAME_BYTES, SETTLE_MILLIS, (int) (seconds * 1000)).pps() / 1e6;
+      return side.measure(LOAD, SETTLE_MILLIS, (int) (seconds * 1000)).pps() / 1e6;
     }
   }
 }

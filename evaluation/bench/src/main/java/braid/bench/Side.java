@@ -1,22 +1,21 @@
 package braid.bench;
 
-import braid.vm.JavaProcess;
-import java.nio.file.Path;
+import braid.vm.Deadline;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/// One of the two things compared: a device process on one processor and a driver process of its
-/// own on the other. Idle, without using its processors, until [#measure].
-final class Side implements AutoCloseable {
+/// One of the two things compared: the process under test on one processor, and a [Generator] of
+/// its own on the other. Idle, without using its processors, until [#measure].
+final class Side {
   /// With a smaller share of its processor a poller was disturbed, and the sample is worthless.
   static final double LEAST_SHARE = 0.93;
 
-  /// A device under a front-end: started and stopped around each sample.
-  interface Device extends AutoCloseable {
+  private static final Duration FIRST_FRAMES = Duration.ofSeconds(20);
+
+  /// The device, switch or driver under test: started and stopped around each sample.
+  interface Subject extends AutoCloseable {
     /// Polls and returns all frames.
     void start();
 
@@ -26,7 +25,7 @@ final class Side implements AutoCloseable {
     /// Nanoseconds that the polling thread has run.
     long pollerNanos();
 
-    /// The device's own figures after the run, as text; may be empty.
+    /// Its own figures after the run, as text; may be empty.
     default String note() {
       return "";
     }
@@ -35,74 +34,15 @@ final class Side implements AutoCloseable {
     void close();
   }
 
-  /// The front-end of a device: lets frames circle.
-  interface Driver extends AutoCloseable {
-    /// Sends frames of `bytes`, as many as the rings hold, and returns those that come back.
-    void start(int bytes);
-
-    /// Sleeps.
-    void stop();
-
-    /// Frames received per second since the last call.
-    double rxPps();
-
-    /// Nanoseconds that the polling thread has run.
-    long pollerNanos();
-
-    @Override
-    void close();
-  }
-
-  /// DPDK's own device side.
-  static final class NetVhost implements Device {
-    private final Testpmd testpmd;
-
-    NetVhost(List<Path> sockets, int cpu) {
-      this(Testpmd.netVhost(sockets, cpu));
-    }
-
-    NetVhost(Testpmd testpmd) {
-      this.testpmd = testpmd;
-    }
-
-    @Override
-    public void start() {
-      testpmd.command("start");
-    }
-
-    @Override
-    public void stop() {
-      testpmd.command("stop");
-    }
-
-    @Override
-    public long pollerNanos() {
-      return testpmd.pollerNanos();
-    }
-
-    @Override
-    public void close() {
-      testpmd.close();
-    }
-  }
-
-  /// Our device, in a JVM of its own.
-  static final class Braid implements Device {
+  /// Our device or driver, in a JVM of its own.
+  static final class Braid implements Subject {
     private static final Pattern ANSWER = Pattern.compile("(done|note) .*\n");
     private static final int SECONDS = 30;
 
     private final PeerProcess child;
     private final long poller;
 
-    /// @param spinNanos how long it looks for frames before it sleeps; [Long#MAX_VALUE]: never
-    ///     sleeps
-    Braid(Path socket, int cpu, long spinNanos, List<String> jvmArgs) {
-      this(
-          JavaProcess.line(LoopBackend.class, jvmArgs, socket.toString(), Long.toString(spinNanos)),
-          cpu);
-    }
-
-    /// @param line starts a [LoopBackend] or an [UplinkBackend]
+    /// @param line starts a [LoopBackend], an [UplinkBackend] or an [EchoDriver]
     Braid(List<String> line, int cpu) {
       child = PeerProcess.start("braid", line);
       child.await(Pattern.compile("ready\n"), SECONDS);
@@ -136,22 +76,18 @@ final class Side implements AutoCloseable {
 
     @Override
     public void close() {
-      child.close();
+      child.close(PeerProcess.JVM_EXIT_SECONDS);
     }
   }
 
   /// One sample.
   ///
-  /// @param pps    frames that came back to the driver per second
+  /// @param pps    frames that came back to the generator per second
   /// @param share  the smaller share that the two pollers had of their processors
-  record Sample(double pps, double share) {
+  /// @param lost   frames that never came back
+  record Sample(double pps, double share, int lost) {
     boolean valid() {
-      return share >= LEAST_SHARE && pps > 0;
-    }
-
-    @Override
-    public String toString() {
-      return String.format(Locale.ROOT, "%.2f Mpps (share %.2f)", pps / 1e6, share);
+      return share >= LEAST_SHARE && pps > 0 && lost == 0;
     }
   }
 
@@ -174,51 +110,52 @@ final class Side implements AutoCloseable {
     }
   }
 
-  private final Device device;
-  private final Driver driver;
+  private final Subject subject;
+  private final Generator generator;
 
-  /// Joins a running device with a new driver.
-  Side(Device device, Supplier<Driver> connect) {
-    this.device = device;
-    @Nullable Driver connected = null;
-    try {
-      connected = connect.get();
-    } finally {
-      if (connected == null) {
-        device.close();
+  /// Joins two processes that are connected.
+  Side(Subject subject, Generator generator) {
+    this.subject = subject;
+    this.generator = generator;
+    subject.stop();
+  }
+
+  Subject subject() {
+    return subject;
+  }
+
+  /// Lets frames circle for so long, once none is lost any more: a port may drop the first ones.
+  ///
+  /// @throws IllegalStateException if frames are still lost after [#FIRST_FRAMES]
+  Sample warm(FrameLoad load, int millis) {
+    Deadline end = Deadline.in(FIRST_FRAMES);
+    for (int lost; (lost = measure(load, 0, 50).lost()) != 0; ) {
+      if (end.passed()) {
+        throw new IllegalStateException(
+            "%d frames of %s bytes%s do not come back"
+                .formatted(lost, load.bytes(), load.variant()));
       }
     }
-    this.driver = connected;
-    device.stop();
+    return measure(load, 0, millis);
   }
 
-  /// Joins a running device with a new DPDK virtio-user on `cpu` that asks for such rings.
-  Side(Device device, List<Path> sockets, int cpu, RingKind ring) {
-    this(device, () -> Testpmd.virtioUser(sockets, cpu, ring));
-  }
-
-  Device device() {
-    return device;
-  }
-
-  /// Lets frames of `bytes` circle, as many as the rings hold, and samples how many come back.
+  /// Lets frames circle, and samples how many come back.
   ///
   /// @param settleMillis before the window
   /// @param windowMillis the window
-  Sample measure(int bytes, int settleMillis, int windowMillis) {
-    device.start();
-    driver.start(bytes);
+  Sample measure(FrameLoad load, int settleMillis, int windowMillis) {
+    subject.start();
+    generator.start(load);
     sleep(settleMillis);
-    driver.rxPps();
-    RunTime front = RunTime.now(driver::pollerNanos);
-    RunTime back = RunTime.now(device::pollerNanos);
+    generator.rxPps();
+    RunTime far = RunTime.now(generator::pollerNanos);
+    RunTime near = RunTime.now(subject::pollerNanos);
     sleep(windowMillis);
-    double pps = driver.rxPps();
-    double share = Math.min(front.shareSince(), back.shareSince());
-    driver.stop();
-    sleep(20); // the device empties the ring: the next start begins with frames of its own size
-    device.stop();
-    return new Sample(pps, share);
+    double pps = generator.rxPps();
+    double share = Math.min(far.shareSince(), near.shareSince());
+    int lost = generator.stop();
+    subject.stop();
+    return new Sample(pps, share, lost);
   }
 
   static void sleep(int millis) {
@@ -228,11 +165,5 @@ final class Side implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
     }
-  }
-
-  @Override
-  public void close() {
-    driver.close();
-    device.close();
   }
 }

@@ -1,25 +1,33 @@
 package braid.bench;
 
+import braid.ssi.BondMode;
 import braid.vm.Namespace;
 import braid.vm.Testbed;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// One `dpdk-testpmd`: Debian's stock package, driven by its prompt.
 ///
 /// The main thread and the polling one sit on the same processor (testpmd wants two); the main one
 /// sleeps on standard input. Memory is one file, so that the vhost-user memory table stays small.
-final class Testpmd implements Side.Driver {
+final class Testpmd implements Side.Subject {
   /// Huge pages of 2 MiB that one process needs.
   static final int HUGE_PAGES = 64;
+
+  /// Without it a virtio-user does not use AVX-512.
+  static final String WIDE_VECTORS = "--force-max-simd-bitwidth=512";
 
   private static final Pattern PROMPT = Pattern.compile("testpmd> ");
   private static final Pattern RX_PPS = Pattern.compile("Rx-pps:\\s+(\\d+)");
   private static final Pattern VERSION = Pattern.compile("RTE Version: 'DPDK (\\d\\d)\\.(\\d\\d)");
-  private static final int MAC_LAST = 0x4410;
+  private static final long FIRST_MAC = 0x0011_2233_4410L;
 
   /// The thread of lcore 1, as DPDK 20 to 21, 22 to 23 and 24 name it.
   private static final String POLLER = "(lcore-worker-|rte-worker-|dpdk-worker)1";
@@ -27,8 +35,6 @@ final class Testpmd implements Side.Driver {
   private final PeerProcess child;
   private final long poller;
   private final int ports;
-  private int firstPort;
-  private int size;
 
   private Testpmd(PeerProcess child, int ports, int cpu) {
     this.ports = ports;
@@ -41,62 +47,39 @@ final class Testpmd implements Side.Driver {
   /// The device side: a net_vhost for each of `sockets`, on which it listens. One returns its
   /// frames, two forward to each other.
   static Testpmd netVhost(List<Path> sockets, int cpu) {
-    List<String> devices = new ArrayList<>();
-    for (Path socket : sockets) {
-      devices.add(vhost(socket, devices.size()));
-    }
-    return new Testpmd(
-        PeerProcess.start("net_vhost testpmd", line(cpu, devices, List.of(), List.of())),
-        sockets.size(),
-        cpu);
+    List<String> line = line(cpu, vhosts(sockets), List.of(), List.of());
+    return new Testpmd(PeerProcess.start("net_vhost testpmd", line), sockets.size(), cpu);
   }
 
   /// The address of the driver side's port `i`.
+  static long address(int i) {
+    return FIRST_MAC + i;
+  }
+
+  /// The same as text.
   static String mac(int i) {
-    return "00:11:22:33:%02x:%02x".formatted((MAC_LAST + i) >> 8, (MAC_LAST + i) & 0xff);
+    return HexFormat.ofDelimiter(":")
+        .formatHex(ByteBuffer.allocate(8).putLong(address(i)).array(), 2, 8);
   }
 
   /// The driver side: a virtio-user with rings of 256 for each of `sockets`, to which it connects.
-  /// Of two, each sends to the other.
   static Testpmd virtioUser(List<Path> sockets, int cpu, RingKind ring) {
-    List<String> devices = new ArrayList<>();
-    for (Path socket : sockets) {
-      devices.add(user(socket, devices.size(), ring));
-    }
-    List<String> eal =
-        List.of("--log-level=pmd.net.virtio.init:info", "--force-max-simd-bitwidth=512");
-    Testpmd testpmd =
-        new Testpmd(
-            PeerProcess.start("virtio-user testpmd", line(cpu, devices, eal, RINGS)),
-            sockets.size(),
-            cpu);
-    for (int i = 0; sockets.size() > 1 && i < sockets.size(); i++) {
-      testpmd.command("set eth-peer %d %s".formatted(i, mac(sockets.size() - 1 - i)));
-    }
-    return testpmd;
+    List<String> line = line(cpu, users(sockets, ring), List.of(WIDE_VECTORS), RINGS);
+    return new Testpmd(PeerProcess.start("virtio-user testpmd", line), sockets.size(), cpu);
   }
 
-  /// The device side for a bond: each net_vhost returns its own frames, with the addresses swapped.
-  static Testpmd swappingNetVhost(List<Path> sockets, int cpu) {
-    List<String> devices = new ArrayList<>();
-    sockets.forEach(socket -> devices.add(vhost(socket, devices.size())));
-    List<String> line = line(cpu, devices, List.of(), List.of("--port-topology=loop"));
-    Testpmd testpmd =
-        new Testpmd(PeerProcess.start("net_vhost testpmd", line), sockets.size(), cpu);
-    testpmd.command("set fwd macswap");
-    return testpmd;
-  }
-
-  /// The driver side as net_bonding in active-backup over two virtio-users with packed rings. It
-  /// swaps the addresses too.
-  static Testpmd bonding(Path first, Path second, int cpu) {
-    List<String> devices =
-        List.of(user(first, 0, RingKind.PACKED), user(second, 1, RingKind.PACKED), bond());
+  /// The driver side as net_bonding over a virtio-user for each of `sockets`. It returns its frames
+  /// with the addresses swapped.
+  ///
+  /// @param mode active-backup or balance-alb
+  static Testpmd bonding(List<Path> sockets, int cpu, RingKind ring, BondMode mode) {
+    List<String> devices = new ArrayList<>(users(sockets, ring));
+    devices.add(bond(mode, sockets.size()));
     List<String> options = new ArrayList<>(RINGS);
-    options.addAll(List.of("--portmask=0x4", "--port-topology=loop"));
-    List<String> line = line(cpu, devices, List.of("--force-max-simd-bitwidth=512"), options);
-    Testpmd testpmd = new Testpmd(PeerProcess.start("net_bonding testpmd", line), 3, cpu);
-    testpmd.firstPort = 2;
+    options.addAll(List.of("--portlist=" + sockets.size(), "--port-topology=loop"));
+    List<String> line = line(cpu, devices, List.of(WIDE_VECTORS), options);
+    Testpmd testpmd =
+        new Testpmd(PeerProcess.start("net_bonding testpmd", line), devices.size(), cpu);
     testpmd.command("set fwd macswap");
     return testpmd;
   }
@@ -111,8 +94,10 @@ final class Testpmd implements Side.Driver {
     return new Testpmd(PeerProcess.startPlain("testpmd", line), devices.length, cpu);
   }
 
-  /// net_bonding in active-backup over the first two virtio-users, for the installed DPDK.
-  static String bond() {
+  /// net_bonding over the first virtio-users, for the installed DPDK.
+  ///
+  /// @param mode active-backup or balance-alb
+  static String bond(BondMode mode, int members) {
     String said = Testbed.run(List.of("dpdk-testpmd", "-v", "-h"));
     Matcher version = VERSION.matcher(said);
     if (!version.find()) {
@@ -120,8 +105,13 @@ final class Testpmd implements Side.Driver {
     }
     // DPDK 23.11 renamed this key, and no version takes both names.
     String key = Integer.parseInt(version.group(1) + version.group(2)) < 2311 ? "slave" : "member";
-    return "net_bonding0,mode=1,%s=net_virtio_user0,%s=net_virtio_user1,primary=net_virtio_user0"
-        .formatted(key, key);
+    return IntStream.range(0, members)
+        .mapToObj(i -> key + "=net_virtio_user" + i)
+        .collect(
+            Collectors.joining(
+                ",",
+                "net_bonding0,mode=%d,".formatted(mode == BondMode.BALANCE_ALB ? 6 : 1),
+                ",primary=net_virtio_user0"));
   }
 
   /// A TAP that DPDK makes.
@@ -146,16 +136,30 @@ final class Testpmd implements Side.Driver {
         .formatted(i, mac(i), socket, ring.properties);
   }
 
+  static List<String> vhosts(List<Path> sockets) {
+    return IntStream.range(0, sockets.size()).mapToObj(i -> vhost(sockets.get(i), i)).toList();
+  }
+
+  static List<String> users(List<Path> sockets, RingKind ring) {
+    return IntStream.range(0, sockets.size()).mapToObj(i -> user(sockets.get(i), i, ring)).toList();
+  }
+
+  /// The options of a DPDK program with these ports, except for its processors.
+  static List<String> eal(List<String> devices) {
+    List<String> eal = new ArrayList<>(List.of("-n", "4", "--no-pci", "--no-telemetry"));
+    eal.addAll(List.of("--in-memory", "--single-file-segments", "-m", "128"));
+    devices.forEach(device -> eal.addAll(List.of("--vdev", device)));
+    return eal;
+  }
+
   private static final List<String> RINGS = List.of("--txd=256", "--rxd=256");
 
   private static List<String> line(
       int cpu, List<String> devices, List<String> eal, List<String> rings) {
     List<String> line = new ArrayList<>();
     String cores = "0@" + cpu + ",1@" + cpu;
-    line.addAll(List.of("stdbuf", "-oL", "dpdk-testpmd", "--lcores", cores, "-n", "4"));
-    line.addAll(List.of("--no-pci", "--in-memory", "--single-file-segments", "-m", "128"));
-    line.add("--no-telemetry");
-    devices.forEach(device -> line.addAll(List.of("--vdev", device)));
+    line.addAll(List.of("stdbuf", "-oL", "dpdk-testpmd", "--lcores", cores));
+    line.addAll(eal(devices));
     line.addAll(eal);
     line.addAll(List.of("--", "-i", "--total-num-mbufs=16384"));
     line.addAll(rings);
@@ -169,12 +173,8 @@ final class Testpmd implements Side.Driver {
   }
 
   @Override
-  public void start(int bytes) {
-    if (bytes != size) {
-      command("set txpkts " + bytes);
-      size = bytes;
-    }
-    command("start tx_first 32");
+  public void start() {
+    command("start");
   }
 
   @Override
@@ -182,11 +182,10 @@ final class Testpmd implements Side.Driver {
     command("stop");
   }
 
-  /// By all ports.
-  @Override
-  public double rxPps() {
+  /// Frames that all ports have received per second since the last call.
+  double rxPps() {
     double sum = 0;
-    for (int i = firstPort; i < ports; i++) {
+    for (int i = 0; i < ports; i++) {
       child.say("show port stats " + i);
       Matcher matcher = child.await(RX_PPS, 10);
       child.await(PROMPT, 10);

@@ -14,7 +14,6 @@ import braid.ssi.vswitch.SwitchConfig;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 
 /// A switch as a process, whose guest and uplink are both vhost-user devices. A node's uplink is a
 /// NIC, and the kernel's work for that would hide the cost of the switch.
@@ -35,9 +34,11 @@ final class UplinkBackend {
         new Worker(LoopBackend.WORKER, Clock.SYSTEM, ring, Bench.NODE_SPIN_NANOS)) {
       Switch hub = new Switch("uplink", SwitchConfig.DEFAULT, worker.clock());
       hub.carrier(LinkState.UP);
-      Port port = hub.attach("guest", SwitchPortConfig.guest(mac(0)));
-      try (VhostUserEndpoint guest = connect(port, Path.of(args[0]), mac(0), worker, ring);
-          VhostUserEndpoint lan = connect(hub.uplink(), Path.of(args[1]), mac(1), worker, ring)) {
+      Port port = hub.attach("guest", SwitchPortConfig.guest(Testpmd.address(0)));
+      try (VhostUserEndpoint guest =
+              connect(port, Path.of(args[0]), Testpmd.address(0), worker, ring);
+          VhostUserEndpoint lan =
+              connect(hub.uplink(), Path.of(args[1]), Testpmd.address(1), worker, ring)) {
         worker.start();
         guest.start();
         lan.start();
@@ -48,10 +49,6 @@ final class UplinkBackend {
         }
       }
     }
-  }
-
-  private static long mac(int port) {
-    return HexFormat.fromHexDigitsToLong(Testpmd.mac(port).replace(":", ""));
   }
 
   private static VhostUserEndpoint connect(

@@ -58,7 +58,7 @@ final class UplinkBench {
 
   private List<Match> start(Testbed testbed) throws IOException {
     testbed.own(new HugePages(POLLERS * Testpmd.HUGE_PAGES));
-    Path flood = UdpTunnel.compile(testbed.directory());
+    Path flood = CProgram.udpTunnel(testbed.directory());
     List<Uplink> taps = List.of(braidTap(testbed), dpdkTap(testbed));
     List<Uplink> sockets = List.of(braidSocket(testbed), dpdkSocket(testbed));
     warmUp(taps.getFirst(), flood);

@@ -7,8 +7,9 @@
 /// before, between and after shows the state ([MachineState]), and a pair counts only if all three
 /// probes agree. What is reported is the ratio of a pair.
 ///
-/// **Reading order**: [Bench] (the command line), [DpdkBench] (the run), [Side] (the two devices),
-/// [Testpmd], [LoopBackend] and [LoopDriver] (the processes), [StateProbe], [PairStatistics].
+/// **Reading order**: [Bench] (the command line), [DpdkBench] (the run), [Contest] (what is
+/// compared), [Side], [Generator] and its [FrameLoad], [Testpmd], [LoopBackend] and [EchoDriver] (the
+/// processes under test), [StateProbe], [PairStatistics].
 ///
 /// `gso`, `uplink`, `latency`, `scale` and `guest` measure the same way, with more than two sides,
 /// figures of other units and fewer rounds: read [Comparison], then any of them.

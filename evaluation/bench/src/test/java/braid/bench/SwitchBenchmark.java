@@ -9,7 +9,7 @@ import braid.ssi.vswitch.Switch;
 import braid.ssi.vswitch.SwitchConfig;
 import braid.ssi.vswitch.SwitchPortConfig;
 import java.lang.foreign.Arena;
-import java.util.Arrays;
+import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
@@ -35,9 +35,11 @@ public class SwitchBenchmark {
   /// The same frames pass again and again.
   @Setup
   public void open() {
+    List<FrameLoad.Pattern> patterns =
+        new FrameLoad(List.of(64), 1, SwitchTraffic.of(traffic)).patterns(0);
     for (int i = 0; i < BATCH; i++) {
       batch[i] = pool.take();
-      batch[i].write(Arrays.copyOf(SwitchTraffic.of(traffic).header(0), 64));
+      batch[i].write(patterns.get(i).head());
     }
     Switch hub = new Switch("switch", SwitchConfig.DEFAULT, new SimClock(1_000_000_000));
     receiver =

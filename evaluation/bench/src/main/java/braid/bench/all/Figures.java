@@ -49,10 +49,15 @@ final class Figures {
     return Spread.of(values.valueStream().toList(), JsonNode::asDouble);
   }
 
+  /// The spread that a row has under this name.
+  static Spread spread(JsonNode row, String name) {
+    return new Spread(
+        number(row, name + "_median"), number(row, name + "_min"), number(row, name + "_max"));
+  }
+
   /// The ratio of a row to its peer.
   static Spread ratio(JsonNode row) {
-    return new Spread(
-        number(row, "ratio_median"), number(row, "ratio_min"), number(row, "ratio_max"));
+    return spread(row, "ratio");
   }
 
   /// The ratio of two columns of `bench path`, round by round.
@@ -77,7 +82,7 @@ final class Figures {
         results,
         "pairs",
         path + " with " + bytes + " bytes",
-        row -> text(row, "path").equals(path) && row.required("size").intValue() == bytes);
+        row -> text(row, "path").equals(path) && text(row, "size").equals(Integer.toString(bytes)));
   }
 
   /// Whether a row has enough samples for a comparison.

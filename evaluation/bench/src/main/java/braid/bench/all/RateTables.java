@@ -5,7 +5,11 @@ import static braid.bench.all.Figures.text;
 
 import braid.bench.MarkdownTable;
 import braid.bench.Spread;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -137,23 +141,45 @@ final class RateTables {
     return Double.isFinite(Figures.number(row, "ratio_max")) ? Figures.ratio(row).toString() : "";
   }
 
-  /// Of `ring`, `frontend` and `switch`.
-  static MarkdownTable rings(List<JsonNode> results) {
+  /// Of `ring`, `frontend` and `switch`. A load that has too few pairs in every state keeps a row
+  /// without figures, because it might have been the worst.
+  static MarkdownTable dpdk(List<JsonNode> results) {
     MarkdownTable table =
         new MarkdownTable(
-            "rings", List.of("bytes", "state", "pairs", "Braid, Mpps", "DPDK, Mpps", "ratio"));
-    Figures.rows(results)
-        .filter(row -> Figures.enough(row, "pairs"))
-        .forEach(row ->
-            table.row(
-                text(row, "path").replaceFirst("(-mrg)?-(loop|driver|switch)", ""),
-                List.of(
-                    text(row, "size"),
-                    text(row, "state"),
-                    text(row, "pairs"),
-                    figure(row, "ours_mpps"),
-                    figure(row, "peer_mpps"),
-                    ratio(row))));
+            "what, on which rings",
+            List.of(
+                "bytes", "cores", "pairs", "Braid, Mpps", "DPDK, Mpps", "ratio", "of our base"));
+    Map<List<String>, List<JsonNode>> loads =
+        Figures.rows(results)
+            .collect(
+                Collectors.groupingBy(
+                    row -> List.of(text(row, "path"), text(row, "size")),
+                    LinkedHashMap::new,
+                    Collectors.filtering(
+                        row -> Figures.enough(row, "pairs"), Collectors.toList())));
+    loads.forEach((load, states) -> {
+      states.forEach(row -> table.row(load.getFirst(), dpdkCells(row)));
+      if (states.isEmpty()) {
+        table.row(load.getFirst(), List.of(load.getLast(), "", "too few", "", "", "", ""));
+      }
+    });
+    JsonNode worst =
+        loads.values().stream()
+            .flatMap(List::stream)
+            .min(Comparator.comparingDouble(row -> Figures.ratio(row).median()))
+            .orElseThrow(() -> new IllegalStateException("no row has enough pairs"));
+    table.row("**the worst row:** " + text(worst, "path"), dpdkCells(worst));
     return table;
+  }
+
+  private static List<String> dpdkCells(JsonNode row) {
+    return List.of(
+        text(row, "size"),
+        text(row, "state"),
+        text(row, "pairs"),
+        figure(row, "ours_mpps"),
+        figure(row, "peer_mpps"),
+        ratio(row),
+        row.has("relative_median") ? Figures.spread(row, "relative").toString() : "");
   }
 }

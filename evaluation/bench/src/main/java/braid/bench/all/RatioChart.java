@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 /// as well as gains.
 final class RatioChart {
   /// The benchmarks that it needs.
-  static final List<String> SOURCES = List.of("path", "ssi", "ring", "frontend", "switch");
+  static final List<String> SOURCES = List.of("path", "ssi", "dpdk");
 
   static final String STREAM_OUT = "1 stream out, Gbit/s";
   static final String STREAM_IN = "1 stream in, Gbit/s";
@@ -33,11 +33,12 @@ final class RatioChart {
     bars.inState(ssi, "out", Figures.taskRow(Figures.of(results, "ssi"), SSI_OUT));
     bars.inState(ssi, "in", Figures.taskRow(Figures.of(results, "ssi"), SSI_IN));
 
-    List<JsonNode> ring = Figures.of(results, "ring");
-    bars.frames("The device with split rings", ring, "split-mrg-loop");
-    bars.frames("The device with packed rings in order", ring, "packed-in-order-loop");
-    bars.frames("The driver", Figures.of(results, "frontend"), "packed-mrg-driver");
-    bars.frames("Guest to guest", Figures.of(results, "switch"), "split-mrg-switch");
+    List<JsonNode> dpdk = Figures.of(results, "dpdk");
+    bars.frames("The bonded port", dpdk, "the bonded port, packed");
+    bars.frames("Guest to guest", dpdk, "guest to guest, packed");
+    bars.frames("The device with split rings", dpdk, "the device, split");
+    bars.frames("The device with packed rings in order", dpdk, "the device, packed-in-order");
+    bars.frames("The driver", dpdk, "the driver, packed");
     bars.chart.reference(1);
     return bars.chart;
   }

@@ -11,7 +11,27 @@ import tools.jackson.databind.JsonNode;
 /// The benchmarks of `bench all`. Their options shorten them to the [Samples] that a figure needs;
 /// the rigs and the methods are those of a longer run.
 final class Suite {
-  private static final String PAIRS = " --forks 1 --pairs 5 --minutes 2";
+  private static final String SIZES = " --sizes 64,256,1500,64+256+1500";
+
+  /// Each command is one set of processes. Of three forks, two nearly always share a state of the
+  /// machine, which then has enough pairs.
+  private static final List<String> DPDK =
+      Stream.of(
+              "frontend --bond" + SIZES + " --flows 1,10000 --relative",
+              "frontend --bond --devices 16 --sizes 64 --relative",
+              "frontend --bond --mode balance-alb --sizes 64 --flows 1,10000 --relative",
+              "switch --traffic ipv4,ipv6,vlan" + SIZES,
+              "switch --sizes 64 --flows 10000 --relative",
+              "switch --guests 40 --sizes 64 --relative",
+              "switch --ring split --sizes 64",
+              "ring" + SIZES,
+              "ring --ring packed --sizes 64,64+256+1500",
+              "ring --ring packed-in-order --sizes 64,1500",
+              "ring --ring packed-vectorized --sizes 64",
+              "frontend" + SIZES,
+              "frontend --ring split --sizes 64")
+          .map(command -> command + " --forks 3 --pairs 3 --minutes 3")
+          .toList();
 
   /// Those whose tables are in the manual. Those that the README and the chart need come first.
   static final List<SuiteEntry> ENTRIES =
@@ -45,21 +65,7 @@ final class Suite {
               "failover --contenders braid-pooled --faults 10",
               result -> OutageTables.byFault(result, OutageTables.POOLED)),
           entry("restart", 100, "restart --fronts qemu --times 10", OutageTables::restart),
-          rings(
-              "ring",
-              130,
-              "ring",
-              "ring --ring packed --sizes 64,256",
-              "ring --ring packed-in-order",
-              "ring --ring packed-vectorized --sizes 64,256"),
-          rings("frontend", 80, "frontend", "frontend --bond --sizes 64,1500"),
-          rings(
-              "switch",
-              150,
-              "switch",
-              "switch --traffic ipv6 --sizes 64",
-              "switch --traffic vlan --sizes 64",
-              "switch --traffic uplink --sizes 64"),
+          new SuiteEntry("dpdk", 1080, DPDK, List.of(new Table("dpdk", RateTables::dpdk))),
           entry(
               "failover",
               480,
@@ -103,14 +109,6 @@ final class Suite {
   private static SuiteEntry turns(String name, int seconds, String command, String each) {
     String options = " --forks 1 --rounds " + Samples.COMPARISON.least + " --seconds " + each;
     return entry(name, seconds, command + options, RateTables::comparison);
-  }
-
-  private static SuiteEntry rings(String name, int seconds, String... commands) {
-    return new SuiteEntry(
-        name,
-        seconds,
-        Stream.of(commands).map(command -> command + PAIRS).toList(),
-        List.of(new Table(name, RateTables::rings)));
   }
 
   private static MarkdownTable medians(JsonNode result) {

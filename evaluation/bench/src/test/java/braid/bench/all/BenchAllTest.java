@@ -31,7 +31,7 @@ class BenchAllTest {
 
   @Test
   void aWrongArgumentIsNamed() {
-    assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only", "ring,rnig")))
+    assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only", "dpdk,rnig")))
         .hasMessageContainingAll("'rnig'", "path,pooling");
     assertThatThrownBy(() -> BenchAll.Options.parse(List.of("--only")))
         .hasMessageContaining("Missing required parameter for option '--only'");

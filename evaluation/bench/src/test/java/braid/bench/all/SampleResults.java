@@ -20,10 +20,7 @@ final class SampleResults {
           case "failover" -> failover(args.get(args.indexOf("--faults") + 1));
           case "per-nic" -> perNic(args.get(args.indexOf("--rounds") + 1));
           case "restart" -> restart();
-          case "ring" ->
-              rings(args.contains("packed-in-order") ? "packed-in-order-loop" : "split-mrg-loop");
-          case "frontend" -> rings("packed-mrg-driver");
-          case "switch" -> rings("split-mrg-switch");
+          case "ring", "frontend", "switch" -> rings(args);
           case "fabric" -> fabric();
           case "node" ->
               """
@@ -128,17 +125,28 @@ final class SampleResults {
         .collect(Collectors.joining(",", "{", "}"));
   }
 
-  /// The state with fewer pairs has the better ratio.
-  private static String rings(String path) {
+  /// The state with fewer pairs has the best ratio, and a load with too few the worst.
+  private static String rings(List<String> args) {
+    String path =
+        switch (String.join(" ", args.subList(0, 3))) {
+          case "frontend --bond --sizes" -> "the bonded port, packed";
+          case "switch --traffic ipv4,ipv6,vlan" -> "guest to guest, packed";
+          case "ring --sizes 64,256,1500,64+256+1500" -> "the device, split";
+          case "ring --ring packed-in-order" -> "the device, packed-in-order";
+          case "frontend --sizes 64,256,1500,64+256+1500" -> "the driver, packed";
+          case String other -> other;
+        };
     String row =
         """
-        {'path': '%s', 'size': %d, 'state': '%s', 'pairs': %d, 'ratio_median': %s, 'ratio_min': 0.5,
+        {'path': '%s', 'size': '%d', 'state': '%s', 'pairs': %d, 'ratio_median': %s, 'ratio_min': 0.5,
          'ratio_max': 2.5, 'ours_mpps': 12, 'peer_mpps': 16}\
         """;
+    String crowded = "0.6, 'relative_median': 0.9, 'relative_min': 0.8, 'relative_max': 1";
     return results(
         List.of(
-            row.formatted(path, 64, "NEAR", 5, "0.75"),
+            row.formatted(path, 64, "NEAR", 5, args.contains("--guests") ? crowded : "0.75"),
             row.formatted(path, 64, "FAR", 2, "2.25"),
+            row.formatted(path, 256, "FAR", 4, "0.5"),
             row.formatted(path, 1500, "FAR", 6, "1.5")));
   }
 

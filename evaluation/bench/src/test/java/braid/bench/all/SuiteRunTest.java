@@ -45,12 +45,12 @@ class SuiteRunTest {
         root.resolve("README.md"),
         marked("headlines") + marked("pooling-headline") + marked("further-headlines"));
     Files.createDirectories(root.resolve("docs/appendix"));
-    Files.writeString(root.resolve(APPENDIX), marked("frontend"));
+    Files.writeString(root.resolve(APPENDIX), marked("guest"));
     Files.writeString(
         root.resolve("docs/numbers.md"),
         Suite.ENTRIES.stream()
             .flatMap(entry -> entry.tables().stream())
-            .filter(table -> !table.marker().equals("frontend"))
+            .filter(table -> !table.marker().equals("guest"))
             .map(table -> marked(table.marker()))
             .collect(Collectors.joining("", marked("ratios"), "")));
   }
@@ -120,7 +120,10 @@ class SuiteRunTest {
             "below the guest | 3.4 / 5.9 | 3.4 / 5.9 | not detected | 3.4 / 5.9 | 3.4 / 5.9 | 6 | 3 | 10 |\n",
             "| not detected | 3.4 / 5.9 | not detected | not detected | not counted | not counted | 10 |\n",
             "| takeover | 24.0 / 1,184 | 0 of 900 | 10 |\n",
-            "| packed-in-order | 64 | NEAR | 5 | 12.00 | 16.00 | 0.75 (0.50..2.50) |\n",
+            "| the device, packed-in-order | 64 | NEAR | 5 | 12.00 | 16.00 | 0.75 (0.50..2.50) | |\n",
+            "| the driver, packed | 256 | | too few | | | | |\n",
+            "| **the worst row:** switch --guests 40 | 64 | NEAR | 5 | 12.00 | 16.00 | 0.60 (0.50..2.50)"
+                + " | 0.90 (0.80..1.00) |\n",
             "| | ours | compared with | ratio | rounds |\n",
             "| guest to TAP, 64 B, Mbit/s | 600 | peer: 800 | 0.75 (0.50..1.00) | 5 FAR |\n",
             "| noise, Mbit/s | not measurable | | | 5 |\n",
@@ -130,7 +133,7 @@ class SuiteRunTest {
             "| two peers, Mbit/s | 2.00 | zero: none | | 5 FAR |\n",
             "| its resident memory without guests, MiB | 120 | 3 |\n",
             "](pictures/ratios.svg)");
-    assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench frontend ");
+    assertThat(root.resolve(APPENDIX)).content().contains("`./dev bench guest ");
     assertThat(readme())
         .contains(
             "pauses for **40.0 ms**, or for 41.0 ms if uploads fill its 20 Mbit/s and 42.0 ms if",
@@ -224,7 +227,7 @@ class SuiteRunTest {
 
   @Test
   void aTableOnBothPagesIsRefused() throws IOException {
-    Files.writeString(root.resolve(APPENDIX), marked("frontend") + marked("scale"));
+    Files.writeString(root.resolve(APPENDIX), marked("guest") + marked("scale"));
 
     assertThatThrownBy(this::run).hasMessageContaining("scale is in both");
     assertThat(launched).isEmpty();
