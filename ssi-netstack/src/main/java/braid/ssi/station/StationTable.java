@@ -311,6 +311,19 @@ public final class StationTable {
     }
   }
 
+  /// As [#seen] if the station is known behind `port`, but the frame is left to [#repeated].
+  ///
+  /// @return false, and nothing has changed, if it is not
+  public boolean seenAgain(PortStations port, int segment, long mac, long now) {
+    Station station = station(Station.key(segment, mac), now);
+    if (station == null || station.port != port) {
+      return false;
+    }
+    port.last = station;
+    seen(port, segment, mac, 0, now);
+    return true;
+  }
+
   /// Counts further frames as activity of the stations that [#seen] and [#destination] have just
   /// found.
   public void repeated(PortStations port, int frames, long now) {

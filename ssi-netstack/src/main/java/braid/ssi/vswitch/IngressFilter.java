@@ -69,6 +69,15 @@ final class IngressFilter {
     return null;
   }
 
+  /// Whether a data frame that differs from the last accepted one only in this source is accepted
+  /// too, and teaches nothing new. A station that is known at its port has passed [#judge] there,
+  /// and is noted as seen.
+  boolean familiar(SwitchPort from, boolean up, long source, long now) {
+    return up
+        ? Macs.station(source) && !stations.presumes(source)
+        : stations.seenAgain(from.stations, segment, source, now);
+  }
+
   /// The frames of another zone's station come by the uplink, although it has not moved.
   private void seenOnLan(long source, long now) {
     PortStations known = zone == 0 ? null : stations.peek(segment, source, now);

@@ -439,15 +439,14 @@ public final class Switch implements LocalAddresses {
     return refused == null ? route(from, frame, now) : drop(frame, refused);
   }
 
-  /// Returns the port to [#deliver] the rest of a run to ([braid.ssi.wire.FrameRuns]), after
-  /// [#forward] has accepted its first frame. It is null if that frame was flooded.
-  ///
-  /// @param frames how many are left, which count as activity of the two stations
-  @Nullable SwitchPort routeRest(SwitchPort from, int frames, long now) {
-    if (lastHop != null) {
-      stations.repeated(from.stations, frames, now);
-    }
+  /// The only port that the last accepted frame was for; null if it was flooded.
+  @Nullable SwitchPort lastHop() {
     return lastHop;
+  }
+
+  /// See [IngressFilter#familiar].
+  boolean familiar(SwitchPort from, long source, long now) {
+    return filter.familiar(from, from == top, source, now);
   }
 
   /// Takes a frame of the node's own. Its source is not learned, and may be a guest's address.

@@ -262,14 +262,15 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     long bytes = 0;
     int i = 0;
     while (i < count) {
-      int end = sending.limits() ? i + 1 : FrameRuns.endOfPair(frames, i, count);
+      int end = sending.limits() ? i + 1 : FrameRuns.endOfDestination(frames, i, count);
       while (i < end) {
         Frame frame = frames[i++];
         int length = frame.length();
+        long source = i < end ? frame.mac(Ethernet.SOURCE) : 0;
         if (send(frame, now)) {
           kept++;
           bytes += length;
-          i = i < end && sendRest(frames, i, end, now) ? end : i;
+          i = i < end ? sendFollowers(frames, i, end, source, now) : i;
         }
       }
     }
@@ -277,14 +278,39 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     counters.txBytes.add(bytes);
   }
 
-  /// Sends the rest of a run the way of the frame before it.
+  /// Sends frames of a run the way of the one before them, as long as the switch has nothing to
+  /// learn from their sources. It sends none if that frame was flooded.
   ///
-  /// @return false, and nothing is sent, if that frame was flooded
-  private boolean sendRest(Frame[] frames, int from, int end, long now) {
-    SwitchPort to = hub.routeRest(this, end - from, now);
+  /// @param before the source of that frame
+  /// @return the index behind them
+  private int sendFollowers(Frame[] frames, int from, int end, long before, long now) {
+    SwitchPort to = hub.lastHop();
     if (to == null) {
-      return false;
+      return from;
     }
+    long source = before;
+    int counted = from;
+    int i = from;
+    for (; i < end; i++) {
+      long next = frames[i].mac(Ethernet.SOURCE);
+      if (next != source) {
+        hub.stations().repeated(stations, i - counted, now);
+        counted = i;
+        if (!hub.familiar(this, next, now)) {
+          break;
+        }
+        observe(frames[i]);
+        source = next;
+      }
+    }
+    hub.stations().repeated(stations, i - counted, now);
+    if (i > from) {
+      deliver(to, frames, from, i, now);
+    }
+    return i;
+  }
+
+  private void deliver(SwitchPort to, Frame[] frames, int from, int end, long now) {
     int kept = 0;
     long bytes = 0;
     if (to != hub.top() && hub.keepsForm(to) && to.free() >= end - from) {
@@ -300,7 +326,6 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     }
     counters.txFrames.add(kept);
     counters.txBytes.add(bytes);
-    return true;
   }
 
   /// @return false when the frame was dropped
@@ -322,10 +347,15 @@ sealed class SwitchPort implements Port, StationPort, WakeSource permits SwitchU
     return bytes <= WIRE_BYTES_MAX;
   }
 
-  private boolean forward(Frame frame, long now) {
+  private void observe(Frame frame) {
     if (macs.length == 0) {
       hub.top().observer.accept(frame);
-    } else if (config.neighbours() && SourceGuard.needsCopy(frame, stated)) {
+    }
+  }
+
+  private boolean forward(Frame frame, long now) {
+    observe(frame);
+    if (macs.length > 0 && config.neighbours() && SourceGuard.needsCopy(frame, stated)) {
       Frame copy = hub.copyOf(frame, this);
       frame.release();
       return copy != null && hub.forward(this, copy, now);

@@ -7,7 +7,7 @@ import braid.port.Memory;
 /// Sorts a batch into *runs*, so that a bond or a switch applies its rules to the first frame of
 /// each and lets the others follow. It decides nothing itself.
 ///
-/// A run is consecutive *data frames* of one VLAN and zone that agree in the addresses which the
+/// A run is consecutive *data frames* of one VLAN and zone that agree in the address which the
 /// caller names. Any other frame is a run of its own. A data frame:
 ///
 /// - is unicast, and has no tag or one 802.1Q tag that names a VLAN;
@@ -32,11 +32,6 @@ public final class FrameRuns {
   private static final long GROUP_BIT = 1;
 
   private FrameRuns() {}
-
-  /// The frames have the same source and the same destination.
-  public static int endOfPair(Frame[] frames, int from, int to) {
-    return end(frames, from, to, ADDRESS, ADDRESS);
-  }
 
   /// The frames have the same source.
   public static int endOfSource(Frame[] frames, int from, int to) {

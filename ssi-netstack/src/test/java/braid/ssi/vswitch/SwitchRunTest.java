@@ -76,6 +76,7 @@ class SwitchRunTest {
       batch.forEach(sent -> senders(apart).get(sender).send(new Frame[] {frame(sent)}, 1));
 
       assertThat(effect(together)).as("round %d", round).isEqualTo(effect(apart));
+      assertThat(stations(together)).as("round %d", round).isEqualTo(stations(apart));
     }
     senders(together).forEach(port -> assertThat(counted(port, "tx_frames")).isGreaterThan(1000));
     Port guarded = senders(together).getFirst();
@@ -109,7 +110,7 @@ class SwitchRunTest {
     Frame other =
         pools.frame(bytes(new Flow(A, FAR, tag, Ethernet.TYPE_IPV6, protocol), new Random(1)));
 
-    assertThat(FrameRuns.endOfPair(new Frame[] {first, other, null}, 0, 3)).isEqualTo(1);
+    assertThat(FrameRuns.endOfDestination(new Frame[] {first, other, null}, 0, 3)).isEqualTo(1);
     first.release();
     other.release();
   }
@@ -173,6 +174,11 @@ class SwitchRunTest {
     Memory.putLong(frame.base(), sent.header());
     frame.zone(sent.zone());
     return frame;
+  }
+
+  /// What the switch has learned, and how often.
+  private static String stations(SwitchRig rig) {
+    return rig.hub.counters() + " " + rig.hub.stations().entries(rig.hub.now());
   }
 
   /// The frames that wait at each port, and its counters.
