@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/// Benches `ring`, `switch` and `frontend`: see [Bench] for the options and the package for the method.
+/// Benches `ring`, `switch` and `frontend`: see [Bench] for the options and the package for the
+/// method.
 ///
 /// One fork = all processes restarted (a JVM's compiler decides differently each time, and so does
 /// the placement of memory). Within a fork, per load: warm up, then pairs in the order AB, BA,

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The end of a loop that is not under test: `generator.c`, on DPDK's virtio-user or net_vhost. It
-/// makes the [FrameLoad] and counts what comes back. Both sides of a pair have one, so they get the same
-/// frames, and the end under test only has to return or forward them.
+/// makes the [FrameLoad] and counts what comes back. Both sides of a pair have one, so they get
+/// the same frames, and the end under test only has to return or forward them.
 final class Generator implements AutoCloseable {
   /// Frames under way from each sender. Rings of 256 take them all, also while a driver is late
   /// with a burst of buffers, so no end has a reason to drop one.

@@ -8,8 +8,8 @@
 /// probes agree. What is reported is the ratio of a pair.
 ///
 /// **Reading order**: [Bench] (the command line), [DpdkBench] (the run), [Contest] (what is
-/// compared), [Side], [Generator] and its [FrameLoad], [Testpmd], [LoopBackend] and [EchoDriver] (the
-/// processes under test), [StateProbe], [PairStatistics].
+/// compared), [Side], [Generator] and its [FrameLoad], [Testpmd], [LoopBackend] and [EchoDriver]
+/// (the processes under test), [StateProbe], [PairStatistics].
 ///
 /// `gso`, `uplink`, `latency`, `scale` and `guest` measure the same way, with more than two sides,
 /// figures of other units and fewer rounds: read [Comparison], then any of them.

@@ -73,16 +73,30 @@ static long now(void) {
   return t.tv_sec * 1000000000L + t.tv_nsec;
 }
 
-static void write_next(struct sender *s, struct rte_mbuf *frame) {
-  memcpy(rte_pktmbuf_mtod(frame, void *), s->next->head, sizeof s->next->head);
-  frame->pkt_len = frame->data_len = s->next->length;
-  s->next = s->next + 1 == s->end ? s->first : s->next + 1;
+static void write_patterns(struct sender *s, struct rte_mbuf **batch, int count) {
+  const struct pattern *next = s->next, *first = s->first, *end = s->end;
+  for (int i = 0; i < count; i++) {
+    struct rte_mbuf *frame = batch[i];
+    frame->pkt_len = frame->data_len = next->length;
+    memcpy(rte_pktmbuf_mtod(frame, void *), next->head, sizeof next->head);
+    if (++next == end) next = first;
+  }
+  s->next = next;
 }
 
-/* Probes and announcements are multicast, or have another type. */
-static bool is_load(const struct sender *s, const struct rte_mbuf *frame) {
-  const uint8_t *head = rte_pktmbuf_mtod(frame, const uint8_t *);
-  return !(head[0] & 1) && memcmp(head + 12, s->first->head + 12, 2) == 0;
+/* Frees probes and announcements, which are multicast or have another type. Returns the rest. */
+static int keep_load(const struct sender *s, struct rte_mbuf **batch, int count) {
+  const uint8_t *type = s->first->head + 12;
+  int kept = 0;
+  for (int i = 0; i < count; i++) {
+    const uint8_t *head = rte_pktmbuf_mtod(batch[i], const uint8_t *);
+    if (likely(!(head[0] & 1) && memcmp(head + 12, type, 2) == 0)) {
+      batch[kept++] = batch[i];
+    } else {
+      rte_pktmbuf_free(batch[i]);
+    }
+  }
+  return kept;
 }
 
 /* Returns how many frames of the load have come back at that port. */
@@ -91,23 +105,14 @@ static int receive(int port, bool again) {
   struct rte_mbuf **fresh = s->waiting + s->count;
   int got = rte_eth_rx_burst(port, 0, fresh, RTE_MIN(BURST, RING - s->count));
   /* Reading a frame that is not rewritten would only move its cache line to this processor. */
-  if (again && !rewrite) {
-    s->count += got;
+  if (rewrite || !again) got = keep_load(s, fresh, got);
+  if (!again) {
+    rte_pktmbuf_free_bulk(fresh, got);
     return got;
   }
-  int load = 0;
-  for (int i = 0; i < got; i++) {
-    struct rte_mbuf *frame = fresh[i];
-    bool ours = is_load(s, frame);
-    load += ours;
-    if (ours && again) {
-      write_next(s, frame);
-      s->waiting[s->count++] = frame;
-    } else {
-      rte_pktmbuf_free(frame);
-    }
-  }
-  return load;
+  if (rewrite) write_patterns(s, fresh, got);
+  s->count += got;
+  return got;
 }
 
 static void transmit(int port) {
@@ -119,7 +124,8 @@ static void transmit(int port) {
 
 static void fill(struct sender *s) {
   require(rte_pktmbuf_alloc_bulk(pool, s->waiting, under_way) == 0, "take buffers");
-  for (s->count = 0; s->count < under_way; s->count++) write_next(s, s->waiting[s->count]);
+  write_patterns(s, s->waiting, under_way);
+  s->count = under_way;
 }
 
 static void circulate(void) {
