@@ -122,7 +122,16 @@ public final class Bond implements Port, AutoCloseable {
         new BondSender(members, inUse, polled, stations, balance, pooler, control, counters);
     BondReceiver receiver =
         new BondReceiver(
-            new ProbeMacs(members), polled, inUse, aggregation, health, hosts, stations, balance, control, counters);
+            new ProbeMacs(members),
+            polled,
+            inUse,
+            aggregation,
+            health,
+            hosts,
+            stations,
+            balance,
+            control,
+            counters);
     this.forwarder = new Forwarder(members, polled, sender, receiver);
     this.changeover =
         new Changeover(members, inUse, election, forwarder, stations, counters.switches, listener);
