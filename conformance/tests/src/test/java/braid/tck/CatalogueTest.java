@@ -88,6 +88,16 @@ class CatalogueTest {
   }
 
   @Test
+  void aFirstPairThatBeginsEnabledBreaksNoMust() {
+    Case test =
+        Conformance.session(
+                "generated sessions, split ring: the ring begins disabled with start=disabled")
+            .orElseThrow();
+
+    assertThat(test.clauses()).flatMap(ALL::find).map(Rule::kind).containsOnly("should");
+  }
+
+  @Test
   void whatARuleNeedsIsAFeatureThatTheKitCanName() {
     assertThat(ALL.rules().stream().map(Rule::needs).filter(name -> !name.isEmpty()))
         .hasSize(10)

@@ -66,7 +66,8 @@ sections:
       - [must, remember whether a stopped ring is enabled]
       - [must, take a new configuration of a ring that runs]
       - [should not, rely on a kick after SET_VRING_KICK]
-      - [must, "with PROTOCOL_FEATURES, begin each session with disabled rings"]
+      # No MUST: "Multiple queue support" says that vhost-user-net has historically enabled the first pair.
+      - [should, "with PROTOCOL_FEATURES, begin each session with disabled rings"]
   - section: Ring start
     side: front-end
     clauses:
