@@ -97,6 +97,12 @@ record Offer(String name, long features, boolean largestQueues) {
       offers.add(new Offer(rings + " rings without " + lacking, most & ~without));
       combinations.cover(plan);
     }
+    // Pairs alone can miss split rings with MRG_RXBUF and without IN_ORDER, for which DPDK's driver
+    // has a receive function of its own.
+    long both = Bits.PACKED | Bits.IN_ORDER;
+    if ((varied & both) == both) {
+      offers.add(new Offer("split rings without IN_ORDER", most & ~both));
+    }
     return offers;
   }
 

@@ -449,6 +449,16 @@ class GuestRunTest {
   }
 
   @Test
+  void splitRingsAreOfferedWithMergingAndWithoutInOrder() {
+    List<Offer> fixed =
+        Offer.all(new DriverJudge.Options(folder, false, 1, false, true, false, 1), 0);
+
+    assertThat(Offer.generated(fixed, Effort.DEFAULT))
+        .map(offer -> offer.features() & (Bits.PACKED | Bits.IN_ORDER | Bits.MRG_RXBUF))
+        .contains(Bits.MRG_RXBUF);
+  }
+
+  @Test
   void theTestsWithAPhaseAreThoseThatDoNotOnlyWatch() {
     DriverJudge.Options options = new DriverJudge.Options(folder, false, 1, false, true, false, 1);
     JudgedBoot boot = new JudgedBoot(options, new Offer("", 0), null, new PhaseSchedule(), _ -> {});
