@@ -200,18 +200,22 @@ public final class Ends implements AutoCloseable {
     List<Packet> unknown = new ArrayList<>();
     BooleanSupplier arrived =
         () -> {
+          // A pause after each frame of a full ring would use up the patience on a busy machine.
+          int earlier = 0;
           for (Arrival next = poll(to); next != null; next = poll(to)) {
             byte[] frame = next.packet().frame();
             if (probes.stream().noneMatch(probe -> Arrays.equals(probe, frame))) {
               unknown.clear();
               unknown.add(next.packet());
               others.accept(next.packet());
-              return false;
+              if (++earlier == NetDriver.RECEIVE_BUFFERS_MAX) {
+                return false;
+              }
             } else if (Arrays.equals(probes.getLast(), frame)) {
               return true;
             }
           }
-          if (System.nanoTime() - due[0] >= 0) {
+          if (earlier == 0 && System.nanoTime() - due[0] >= 0) {
             probes.add(frame(to, from, PROBE, PROBES.decrementAndGet()));
             from.send(Packet.of(probes.getLast()));
             due[0] = System.nanoTime() + (AGAIN_NANOS << probes.size());
