@@ -81,6 +81,9 @@ public abstract sealed class QueueTraffic implements AutoCloseable
     return 0;
   }
 
+  /// Stops waiting for work that the device was allowed to drop, and has.
+  void excuseLoss() {}
+
   /// Descriptors that a buffer takes in the ring.
   int entries() {
     return Math.max(layout.entries(0), driver.setup.style().entries(0));
@@ -229,6 +232,7 @@ public abstract sealed class QueueTraffic implements AutoCloseable
           pending() > 0 ? what : "a frame at the far end",
           () -> {
             look.run();
+            excuseLoss();
             return pending() + inTransit() < before;
           });
     }

@@ -17,9 +17,14 @@ import java.util.stream.Stream;
 public final class ReceiveTraffic extends QueueTraffic {
   private static final int FLOWS = 32;
 
+  /// A frame that comes later is still compared, but its header is not shown to the observer.
+  private static final long TRANSLATION_NANOS = 100_000_000;
+
   private final Ends ends;
   private Consumer<Arrival> arrivalObserver = _ -> {};
   private final ArrayDeque<Transfer> expected = new ArrayDeque<>();
+  private int missesBeforeSending;
+  private long sentNanos;
 
   private ReceiveTraffic(Ends ends, int pair) {
     super(ends.near(), ends.near().rx(pair));
@@ -69,8 +74,35 @@ public final class ReceiveTraffic extends QueueTraffic {
   }
 
   private void send(Transfer frame) {
-    expected.add(frame);
+    expect(List.of(frame));
     ends.far().send(frame.packet());
+  }
+
+  private void expect(List<Transfer> frames) {
+    expected.addAll(frames);
+    missesBeforeSending = driver.channel().misses();
+    sentNanos = System.nanoTime();
+  }
+
+  /// No rule makes a device keep a frame while it waits for a translation. A probe behind the frame
+  /// shows whether it has, however slow the device is.
+  @Override
+  void excuseLoss() {
+    if (expected.isEmpty()
+        || driver.channel().misses() == missesBeforeSending
+        || System.nanoTime() - sentNanos < TRANSLATION_NANOS
+        || queue().hasUsed()) {
+      return;
+    }
+    ends.flushInward().forEach(this::match);
+    expected.clear();
+  }
+
+  private void match(Packet packet) {
+    RuleViolation.unless(!expected.isEmpty(), "each frame once", packet);
+    if (expected.getFirst().completes().test(packet)) {
+      expected.remove();
+    }
   }
 
   @Override
@@ -81,7 +113,7 @@ public final class ReceiveTraffic extends QueueTraffic {
   @Override
   public void burst(int count) {
     List<Transfer> frames = Stream.generate(() -> nextFrame(ends, false)).limit(count).toList();
-    expected.addAll(frames);
+    expect(frames);
     ends.far().sendTogether(frames.stream().map(Transfer::packet).toList());
     complete();
   }
@@ -110,25 +142,25 @@ public final class ReceiveTraffic extends QueueTraffic {
     if (arrival.pair() != ring.index() / 2) {
       throw new NotApplicable("the device moved the flow to another queue");
     }
-    RuleViolation.unless(!expected.isEmpty(), "each frame once", arrival.packet());
     Packet packet = arrival.packet();
     boolean unwritten =
         layout.fill() != 0
             && (packet.header()[0] == layout.fill() || packet.header()[1] == layout.fill());
     RuleViolation.unless(!unwritten, "a header whose flags and gso_type were written", packet);
-    if (expected.getFirst().completes().test(packet)) {
-      expected.remove();
-    }
+    match(packet);
     arrivalObserver.accept(arrival);
     returned(arrival.parts().getFirst(), Packet.HEADER + packet.frame().length);
     return true;
   }
 
-  /// Also uses up the buffers that have the old layout.
+  /// Also uses up the buffers that have the old layout, except with an IOMMU, where frames for them
+  /// may be dropped.
   @Override
   public void layout(BufferLayout next) {
     super.layout(BufferLayout.WHOLE);
-    exhaust();
+    if (!driver.has(Bits.ACCESS_PLATFORM)) {
+      exhaust();
+    }
     super.layout(next);
     driver.receiveLayout(next);
     recover();

@@ -63,6 +63,34 @@ class GeneratedSessionsTest {
   }
 
   @Test
+  void aReceivedFrameMayBeDroppedWhileItsBufferIsTranslated() throws Exception {
+    Mutant dropping =
+        Mutant.ofReference(
+            "RingPump",
+            "    fill(done, bytes);",
+            """
+            Chain first = done.getFirst().chain();
+            long address = first.parts().getFirst().address();
+            boolean missed = places.platform() && session.memory.missing(address, bytes.length) >= 0;
+            fill(done, bytes);
+            if (missed) { ring.rewind(first); return true; }
+            """);
+    Subject subject =
+        new Subject(folder.resolve("near"), 10_000, false).withFar(folder.resolve("far"));
+    try (AutoCloseable _ =
+        dropping
+            .in(ReferenceTarget.class, "braid.tck.device")
+            .apply(subject.socket(), subject.far())) {
+      for (String picks : List.of("iommu=on", "calls=awaited iommu=on")) {
+        Case session =
+            Conformance.session(SEARCH + ": traffic is intact with " + picks).orElseThrow();
+        assertThat(Conformance.run(session, subject))
+            .matches(each -> each.passed() && !each.leftOut());
+      }
+    }
+  }
+
+  @Test
   void aNameOfNoLegalSessionIsRefused() {
     assertThat(List.of("layout=chain-and-table", "ids=descending in-order=on", "size=63"))
         .allMatch(
