@@ -1,17 +1,18 @@
 package braid.tck.rules;
 
+import static braid.tck.driver.DirtyLog.PAGE;
+
 import braid.kernel.Fd;
-import braid.kernel.Mapping;
 import braid.kernel.MemFd;
 import braid.tck.clause.Clause;
 import braid.tck.driver.Arrival;
 import braid.tck.driver.BufferLayout;
+import braid.tck.driver.DirtyLog;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.NetDriver.Ring;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
-import braid.tck.driver.Virtqueue.Piece;
 import braid.tck.driver.Virtqueue.Used;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.Outcome;
@@ -22,7 +23,6 @@ import braid.tck.wire.Packet;
 import braid.tck.wire.PayloadBytes;
 import braid.tck.wire.Request;
 import braid.tck.wire.TestFrames;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -30,10 +30,6 @@ import java.util.function.Consumer;
 
 /// Memory, its log and its translations, and the messages of a migration or a restart.
 final class MemoryTests {
-  private static final int PAGE = 4096;
-  private static final int LOG_BYTES = 1 << 20;
-  private static final int LOG_OFFSET = PAGE;
-
   private MemoryTests() {}
 
   @Clause({"SET_MEM_TABLE-1", "SET_MEM_TABLE-2", "Memory region description-1"})
@@ -76,21 +72,19 @@ final class MemoryTests {
   static void writtenPagesAreLogged(Subject subject, Setup setup) {
     Setup logged = setup.must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD);
     try (Ends ends = Ends.join(subject, logged);
-        MemFd file = MemFd.create("braid-tck-log", LOG_OFFSET + LOG_BYTES);
-        Mapping log = file.map()) {
+        DirtyLog log = new DirtyLog()) {
       NetDriver near = ends.near();
-      byte[] place = new PayloadBytes().u64(LOG_BYTES).u64(LOG_OFFSET).done();
-      near.must(Request.SET_LOG_BASE, place, file.fd());
+      log.start(near);
       Ring rx = near.rx(0);
       byte[] addresses = near.addresses(rx, 1);
       near.must(Request.SET_VRING_ADDR, addresses);
       near.accept(near.accepted());
       Arrival arrival = ends.delivers(ends.inward(500));
       long address = near.memory().guest(arrival.parts().getFirst().pieces().getFirst().offset());
-      near.until("the buffer's page in the log", () -> marked(log, address / PAGE));
+      near.until("the buffer's page in the log", () -> log.marks(address / PAGE));
       long used = ByteBuffer.wrap(addresses).order(ByteOrder.LITTLE_ENDIAN).getLong(32);
-      near.until("the used ring's page in the log", () -> marked(log, used / PAGE));
-      int before = log.segment().get(ValueLayout.JAVA_BYTE, 0);
+      near.until("the used ring's page in the log", () -> log.marks(used / PAGE));
+      int before = log.firstByteOfFile();
       RuleViolation.unless(before == 0, "nothing before the log's offset", before);
     }
   }
@@ -103,35 +97,22 @@ final class MemoryTests {
     queue
         .with(queue.setup().must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD))
         .test(traffic -> {
-          try (MemFd file = MemFd.create("braid-tck-log", LOG_OFFSET + LOG_BYTES);
-              Mapping log = file.map()) {
+          try (DirtyLog log = new DirtyLog()) {
             NetDriver driver = traffic.driver();
-            driver.must(
-                Request.SET_LOG_BASE,
-                new PayloadBytes().u64(LOG_BYTES).u64(LOG_OFFSET).done(),
-                file.fd());
-            driver.accept(driver.accepted());
+            log.start(driver);
             traffic.layout(BufferLayout.chain(12, 700));
             traffic.observe(buffer -> awaitMarks(driver, log, buffer.used()));
             for (int i = 0; i < 32; i++) {
-              log.segment().fill((byte) 0);
+              log.clear();
               traffic.run(1);
             }
           }
         });
   }
 
-  private static void awaitMarks(NetDriver driver, Mapping log, Used used) {
-    long left = used.written();
-    for (Piece piece : used.pieces()) {
-      if (piece.writable() && left > 0) {
-        long first = driver.memory().guest(piece.offset());
-        long last = first + Math.min(left, piece.length()) - 1;
-        driver.until(
-            "the pages of 0x%x to 0x%x in the log".formatted(first, last),
-            () -> marked(log, first / PAGE) && marked(log, last / PAGE));
-        left -= piece.length();
-      }
+  private static void awaitMarks(NetDriver driver, DirtyLog log, Used used) {
+    for (long page : DirtyLog.pages(driver, used).toArray()) {
+      driver.until("the page at 0x%x in the log".formatted(page * PAGE), () -> log.marks(page));
     }
   }
 
@@ -148,7 +129,7 @@ final class MemoryTests {
         .with(queue.setup().must(Bits.ACCESS_PLATFORM).protocol(Bits.P_BACKEND_REQ).size(16))
         .test(traffic -> {
           traffic.layout(BufferLayout.chain(12));
-          for (int i = 0; i < 32; i++) {
+          for (int i = 0; i < 48; i++) {
             traffic.run(1);
           }
         });
@@ -159,23 +140,19 @@ final class MemoryTests {
   static void aLogThatWasSwitchedOffDoesNotLimitMemory(Subject subject, Setup setup) {
     Setup logged = setup.must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD | Bits.P_MEM_SLOTS);
     try (Ends ends = Ends.join(subject, logged);
-        MemFd log = MemFd.create("braid-tck-log", LOG_BYTES);
-        MemFd more = MemFd.create("braid-tck-more", LOG_BYTES)) {
+        MemFd log = MemFd.create("braid-tck-log", DirtyLog.BYTES);
+        MemFd more = MemFd.create("braid-tck-more", DirtyLog.BYTES)) {
       NetDriver near = ends.near();
-      near.must(Request.SET_LOG_BASE, new PayloadBytes().u64(LOG_BYTES).u64(0).done(), log.fd());
+      near.must(
+          Request.SET_LOG_BASE, new PayloadBytes().u64(DirtyLog.BYTES).u64(0).done(), log.fd());
       near.accept(near.accepted());
       ends.alive();
       near.accept(near.accepted() & ~Bits.LOG_ALL);
-      long beyond = 2L * Byte.SIZE * LOG_BYTES * PAGE;
-      PayloadBytes region = new PayloadBytes().u64(0).u64(beyond).u64(LOG_BYTES);
+      long beyond = 2L * Byte.SIZE * DirtyLog.BYTES * PAGE;
+      PayloadBytes region = new PayloadBytes().u64(0).u64(beyond).u64(DirtyLog.BYTES);
       near.must(Request.ADD_MEM_REG, region.u64(beyond).u64(0).done(), more.fd());
       ends.alive();
     }
-  }
-
-  private static boolean marked(Mapping log, long page) {
-    byte bits = log.segment().get(ValueLayout.JAVA_BYTE, LOG_OFFSET + page / 8);
-    return (bits >>> (page % 8) & 1) != 0;
   }
 
   @Clause({"IOMMU support-1", "IOTLB_MSG-1", "Back-end communication-1", "SET_BACKEND_REQ_FD-1"})

@@ -26,6 +26,8 @@ public enum Check {
   THE_RING_BEGINS_DISABLED("Ring states-11"),
   /// A waiting buffer is used after SET_VRING_KICK.
   THE_RING_STARTS_WITHOUT_A_KICK("Ring states-10"),
+  /// At the latest when the ring has stopped.
+  WRITTEN_PAGES_ARE_LOGGED("Migration-1"),
   /// No rule: the device has refused a choice that it may refuse.
   THE_SESSION_IS_POSSIBLE("");
 

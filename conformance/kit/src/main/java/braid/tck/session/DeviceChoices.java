@@ -23,6 +23,7 @@ final class DeviceChoices {
   static final Choice IN_ORDER = Choice.of("in-order", "off", "on");
   static final Choice INDIRECT = Choice.of("indirect", "off", "on");
   static final Choice IOMMU = Choice.of("iommu", "off", "on");
+  static final Choice LOG = Choice.of("log", "off", "on");
   static final Choice OFFLOADS = Choice.of("offloads", "off", "checksum", "segmentation");
   static final Choice PROTOCOL = Choice.of("protocol", "all", "no-acks", "no-status", "least");
   static final Choice SIZE = Choice.of("size", "64", "8", "71", "256", "1024");
@@ -47,7 +48,7 @@ final class DeviceChoices {
   static final Choice FRAMES = Choice.of("frames", "plain", "checksums", "large");
   static final Choice BATCH = Choice.of("batch", "1", "4", "uneven", "longest");
   static final Choice KICKS = Choice.of("kicks", "always", "when-asked");
-  static final Choice CALLS = Choice.of("calls", "ignored", "awaited", "suppressed");
+  static final Choice CALLS = Choice.of("calls", "ignored", "awaited", "suppressed", "none");
   static final Choice START =
       Choice.of("start", "usual", "call-last", "enable-first", "buffers-first", "disabled");
   static final Choice MIDWAY =
@@ -66,7 +67,7 @@ final class DeviceChoices {
       List.of(
           EVENT_IDX, IN_ORDER, INDIRECT, IOMMU, OFFLOADS, PROTOCOL, SIZE, BASE, MEMORY, SHARING,
           ADDRESSES, LAYOUT, IDS, BUFFERS, CONTENT, LENGTHS, FRAMES, BATCH, KICKS, CALLS, START,
-          MIDWAY);
+          MIDWAY, LOG);
 
   static final int FRAME_MAX = 1514;
 
@@ -84,7 +85,7 @@ final class DeviceChoices {
     return switch (pick) {
       case "size=71" -> packed;
       case "layout=chain-and-table" -> !packed;
-      case "buffers=exact", "buffers=small", "content=filler" -> queue.receives();
+      case "buffers=exact", "buffers=small", "content=filler", "log=on" -> queue.receives();
       case "lengths=shortest", "lengths=longest" -> frames;
       // The guest's memory holds the buffers of one such pair, and the others need protocol
       // features.
@@ -108,6 +109,10 @@ final class DeviceChoices {
             "sharing=regions midway=repeat",
             "protocol=no-acks iommu=on",
             "protocol=least iommu=on",
+            "protocol=least log=on",
+            // The text leaves open which addresses are logged then, and what a reset does to a log.
+            "iommu=on log=on",
+            "midway=reset log=on",
             "protocol=least sharing=regions",
             "protocol=least start=enable-first",
             "protocol=least start=disabled",
@@ -115,10 +120,10 @@ final class DeviceChoices {
     // These leave no room for a frame beside one of another sender.
     Stream<String> receiving =
         Stream.of("size=8 buffers=small", "size=8 layout=pieces", "size=8 layout=chain-and-table");
-    // A device may drop further frames while it waits for the translation of a receive buffer.
+    // A device may drop frames while it waits for the translation of a receive buffer.
     Stream<String> translating =
         Stream.of("batch=4", "batch=uneven", "batch=longest", "midway=full-ring")
-            .filter(pick -> queue.receives() ? pick.startsWith("batch") : echo)
+            .filter(pick -> queue.receives() || echo)
             .map(pick -> "iommu=on " + pick);
     return Stream.of(everywhere, receiving.filter(_ -> queue.receives()), translating)
         .flatMap(texts -> texts)
@@ -149,6 +154,7 @@ final class DeviceChoices {
       case "indirect=on", "layout=table-of-one", "layout=table", "layout=chain-and-table" ->
           setup.must(Bits.INDIRECT);
       case "iommu=on" -> setup.must(Bits.ACCESS_PLATFORM).protocol(Bits.P_BACKEND_REQ);
+      case "log=on" -> setup.must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD);
       case "offloads=checksum" -> setup.must(Bits.GUEST_CSUM).may(Bits.CSUM);
       case "offloads=segmentation" ->
           setup.must(Bits.CSUM | Bits.HOST_TSO4).may(Bits.GUEST_CSUM | Bits.HOST_TSO6);
@@ -252,6 +258,7 @@ final class DeviceChoices {
       case "layout=chain-and-table" -> List.of("2.7.5.3.2-2");
       case "buffers=small" -> List.of("5.1.6.4.1-2");
       case "frames=large" -> List.of("5.1.6.2-3");
+      case "calls=none" -> List.of("SET_VRING_CALL-2");
       case "start=enable-first" -> List.of("Ring states-8");
       case "midway=disable" -> List.of("SET_VRING_ENABLE-1");
       case "midway=repeat" -> List.of("SET_MEM_TABLE-1", "SET_FEATURES-1");

@@ -4,12 +4,14 @@ import static braid.tck.session.DeviceChoices.BATCH;
 import static braid.tck.session.DeviceChoices.CALLS;
 import static braid.tck.session.DeviceChoices.FRAMES;
 import static braid.tck.session.DeviceChoices.KICKS;
+import static braid.tck.session.DeviceChoices.LOG;
 import static braid.tck.session.DeviceChoices.MIDWAY;
 import static braid.tck.session.DeviceChoices.START;
 
 import braid.kernel.LinuxException;
 import braid.tck.choice.SessionPlan;
 import braid.tck.driver.Arrival;
+import braid.tck.driver.DirtyLog;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.QueueKind;
@@ -23,11 +25,15 @@ import braid.tck.report.Subject;
 import braid.tck.wire.Bits;
 import braid.tck.wire.Hex;
 import braid.tck.wire.Packet;
+import braid.tck.wire.PayloadBytes;
+import braid.tck.wire.Request;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /// Plays one plan on one queue, and judges it: traffic, what happens midway, and traffic again. The
@@ -47,6 +53,9 @@ public final class LegalSession {
   /// The checks that have had something to look at.
   final Set<Check> applied = EnumSet.noneOf(Check.class);
 
+  /// The numbers of the pages into which frames have come.
+  private final NavigableSet<Long> written = new TreeSet<>();
+
   private final Subject subject;
   private final QueueKind queue;
   private final SessionPlan plan;
@@ -64,7 +73,11 @@ public final class LegalSession {
     LegalSession session = new LegalSession(subject, queue, packed, plan);
     try (QueueTraffic traffic = queue.open(subject, session.setup)) {
       try {
-        session.play(traffic);
+        if (plan.is(LOG, "on")) {
+          session.playLogged(traffic);
+        } else {
+          session.play(traffic);
+        }
       } catch (RuleViolation e) {
         throw new RuleViolation(e.getMessage() + " (" + traffic.position() + ")");
       }
@@ -102,6 +115,21 @@ public final class LegalSession {
         : "the session did not show whether " + check;
   }
 
+  private void playLogged(QueueTraffic traffic) {
+    try (DirtyLog log = new DirtyLog()) {
+      log.start(traffic.driver());
+      traffic.recover();
+      play(traffic);
+      // A device may mark a page after it has returned the buffer, but not after this answer.
+      traffic.stop();
+      written.removeIf(log::marks);
+      see(
+          Check.WRITTEN_PAGES_ARE_LOGGED,
+          written.isEmpty(),
+          () -> "no mark for the page at 0x%x".formatted(written.first() * DirtyLog.PAGE));
+    }
+  }
+
   private void play(QueueTraffic traffic) {
     Ends ends = traffic.ends();
     if (ends != null && plan.is(START, "disabled")) {
@@ -132,6 +160,11 @@ public final class LegalSession {
   }
 
   private void batches(QueueTraffic traffic) {
+    if (plan.is(CALLS, "none")) {
+      byte[] none = new PayloadBytes().u64(traffic.ring().index() | Request.NO_FD).done();
+      traffic.driver().must(Request.SET_VRING_CALL, none);
+      traffic.recover();
+    }
     traffic.mix(DeviceChoices.frames(plan));
     int rounds = plan.is(BATCH, "longest") ? ROUNDS_OF_LONGEST : ROUNDS;
     for (int round = 0; round < rounds; round++) {
@@ -217,6 +250,7 @@ public final class LegalSession {
 
   private void look(NetDriver driver, Arrival arrival) {
     Packet packet = arrival.packet();
+    arrival.parts().forEach(part -> DirtyLog.pages(driver, part).forEach(written::add));
     Supplier<String> came = () -> "came: " + packet;
     if (!driver.has(Bits.MRG_RXBUF)) {
       see(Check.NUM_BUFFERS_IS_1, packet.buffers() == 1, came);

@@ -188,3 +188,6 @@ mutants:
   - {in: BackEnd, change: [["        queue.again();", ""]], breaks: [Ring states-10], tests: [generated sessions]}
   - {in: QueueSide, change: [["  boolean enabled;", "  boolean enabled = true;"]], breaks: [Ring states-11]}
   - {in: RingPlaces, change: [["copy.asSlice(offset)", "copy.asSlice(platform() ? offset : 0)"]], tests: [generated sessions]}
+  # Only a frame's first buffer is logged, and a packed ring cannot do without a call.
+  - {in: RingPump, change: [["session.memory.wrote(part.address(), length);", "if (at == 0) { session.memory.wrote(part.address(), length); }"]], tests: [generated sessions]}
+  - {in: BackEnd, change: [["queue.call(fd);", "Breach.unless(fd != null || (features & Bits.PACKED) == 0, \"a call\"); queue.call(fd);"]], tests: [generated sessions]}
