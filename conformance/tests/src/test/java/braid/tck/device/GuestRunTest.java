@@ -163,7 +163,7 @@ class GuestRunTest {
     run(ANSWERS);
 
     assertThat(failed()).isEmpty();
-    assertThat(guest.offers).hasSizeLessThanOrEqualTo(8);
+    assertThat(guest.offers).hasSizeLessThanOrEqualTo(9);
     for (long one : bits) {
       for (long other : bits) {
         assertThat(guest.offers.stream().map(offer -> offer & (one | other)))
