@@ -24,7 +24,6 @@ public final class ReceiveTraffic extends QueueTraffic {
   private Consumer<Arrival> arrivalObserver = _ -> {};
   private final ArrayDeque<Transfer> expected = new ArrayDeque<>();
   private int missesBeforeSending;
-  private long sentNanos;
 
   private ReceiveTraffic(Ends ends, int pair) {
     super(ends.near(), ends.near().rx(pair));
@@ -81,7 +80,6 @@ public final class ReceiveTraffic extends QueueTraffic {
   private void expect(List<Transfer> frames) {
     expected.addAll(frames);
     missesBeforeSending = driver.channel().misses();
-    sentNanos = System.nanoTime();
   }
 
   /// No rule makes a device keep a frame while it waits for a translation. A probe behind the frame
@@ -90,7 +88,7 @@ public final class ReceiveTraffic extends QueueTraffic {
   void excuseLoss() {
     if (expected.isEmpty()
         || driver.channel().misses() == missesBeforeSending
-        || System.nanoTime() - sentNanos < TRANSLATION_NANOS
+        || driver.waitedNanos() < TRANSLATION_NANOS
         || queue().hasUsed()) {
       return;
     }

@@ -52,6 +52,8 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   /// The longest wait for the device since [#forgetReactions].
   private long slowestNanos;
 
+  private long waitStart;
+
   Session(Subject subject, Setup setup) {
     this.subject = subject;
     this.setup = setup;
@@ -238,6 +240,7 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
   public boolean happens(BooleanSupplier condition) {
     long start = System.nanoTime();
     long checked = start;
+    waitStart = start;
     while (!condition.getAsBoolean()) {
       channel.serve();
       long now = System.nanoTime();
@@ -251,6 +254,11 @@ public abstract sealed class Session implements AutoCloseable permits NetDriver 
     }
     slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
     return true;
+  }
+
+  /// Tells a condition how long it has been waited for.
+  long waitedNanos() {
+    return System.nanoTime() - waitStart;
   }
 
   /// As [#happens], and makes a request at once and then at growing intervals.

@@ -1,16 +1,16 @@
 package braid.tck.rules;
 
-import static braid.tck.driver.DirtyLog.PAGE;
+import static braid.tck.driver.PageLog.PAGE;
 
 import braid.kernel.Fd;
 import braid.kernel.MemFd;
 import braid.tck.clause.Clause;
 import braid.tck.driver.Arrival;
 import braid.tck.driver.BufferLayout;
-import braid.tck.driver.DirtyLog;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
 import braid.tck.driver.NetDriver.Ring;
+import braid.tck.driver.PageLog;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.Setup;
 import braid.tck.driver.Virtqueue.Used;
@@ -72,7 +72,7 @@ final class MemoryTests {
   static void writtenPagesAreLogged(Subject subject, Setup setup) {
     Setup logged = setup.must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD);
     try (Ends ends = Ends.join(subject, logged);
-        DirtyLog log = new DirtyLog()) {
+        PageLog log = new PageLog()) {
       NetDriver near = ends.near();
       log.start(near);
       Ring rx = near.rx(0);
@@ -97,7 +97,7 @@ final class MemoryTests {
     queue
         .with(queue.setup().must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD))
         .test(traffic -> {
-          try (DirtyLog log = new DirtyLog()) {
+          try (PageLog log = new PageLog()) {
             NetDriver driver = traffic.driver();
             log.start(driver);
             traffic.layout(BufferLayout.chain(12, 700));
@@ -110,8 +110,8 @@ final class MemoryTests {
         });
   }
 
-  private static void awaitMarks(NetDriver driver, DirtyLog log, Used used) {
-    for (long page : DirtyLog.pages(driver, used).toArray()) {
+  private static void awaitMarks(NetDriver driver, PageLog log, Used used) {
+    for (long page : PageLog.pages(driver, used).toArray()) {
       driver.until("the page at 0x%x in the log".formatted(page * PAGE), () -> log.marks(page));
     }
   }
@@ -140,16 +140,16 @@ final class MemoryTests {
   static void aLogThatWasSwitchedOffDoesNotLimitMemory(Subject subject, Setup setup) {
     Setup logged = setup.must(Bits.LOG_ALL).protocol(Bits.P_LOG_SHMFD | Bits.P_MEM_SLOTS);
     try (Ends ends = Ends.join(subject, logged);
-        MemFd log = MemFd.create("braid-tck-log", DirtyLog.BYTES);
-        MemFd more = MemFd.create("braid-tck-more", DirtyLog.BYTES)) {
+        MemFd log = MemFd.create("braid-tck-log", PageLog.BYTES);
+        MemFd more = MemFd.create("braid-tck-more", PageLog.BYTES)) {
       NetDriver near = ends.near();
       near.must(
-          Request.SET_LOG_BASE, new PayloadBytes().u64(DirtyLog.BYTES).u64(0).done(), log.fd());
+          Request.SET_LOG_BASE, new PayloadBytes().u64(PageLog.BYTES).u64(0).done(), log.fd());
       near.accept(near.accepted());
       ends.alive();
       near.accept(near.accepted() & ~Bits.LOG_ALL);
-      long beyond = 2L * Byte.SIZE * DirtyLog.BYTES * PAGE;
-      PayloadBytes region = new PayloadBytes().u64(0).u64(beyond).u64(DirtyLog.BYTES);
+      long beyond = 2L * Byte.SIZE * PageLog.BYTES * PAGE;
+      PayloadBytes region = new PayloadBytes().u64(0).u64(beyond).u64(PageLog.BYTES);
       near.must(Request.ADD_MEM_REG, region.u64(beyond).u64(0).done(), more.fd());
       ends.alive();
     }

@@ -11,9 +11,9 @@ import static braid.tck.session.DeviceChoices.START;
 import braid.kernel.LinuxException;
 import braid.tck.choice.SessionPlan;
 import braid.tck.driver.Arrival;
-import braid.tck.driver.DirtyLog;
 import braid.tck.driver.Ends;
 import braid.tck.driver.NetDriver;
+import braid.tck.driver.PageLog;
 import braid.tck.driver.QueueKind;
 import braid.tck.driver.QueueTraffic;
 import braid.tck.driver.ReceiveTraffic;
@@ -116,7 +116,7 @@ public final class LegalSession {
   }
 
   private void playLogged(QueueTraffic traffic) {
-    try (DirtyLog log = new DirtyLog()) {
+    try (PageLog log = new PageLog()) {
       log.start(traffic.driver());
       traffic.recover();
       play(traffic);
@@ -126,7 +126,7 @@ public final class LegalSession {
       see(
           Check.WRITTEN_PAGES_ARE_LOGGED,
           written.isEmpty(),
-          () -> "no mark for the page at 0x%x".formatted(written.first() * DirtyLog.PAGE));
+          () -> "no mark for the page at 0x%x".formatted(written.first() * PageLog.PAGE));
     }
   }
 
@@ -250,7 +250,7 @@ public final class LegalSession {
 
   private void look(NetDriver driver, Arrival arrival) {
     Packet packet = arrival.packet();
-    arrival.parts().forEach(part -> DirtyLog.pages(driver, part).forEach(written::add));
+    arrival.parts().forEach(part -> PageLog.pages(driver, part).forEach(written::add));
     Supplier<String> came = () -> "came: " + packet;
     if (!driver.has(Bits.MRG_RXBUF)) {
       see(Check.NUM_BUFFERS_IS_1, packet.buffers() == 1, came);

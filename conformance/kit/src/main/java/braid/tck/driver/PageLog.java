@@ -9,8 +9,8 @@ import braid.tck.wire.Request;
 import java.lang.foreign.ValueLayout;
 import java.util.stream.LongStream;
 
-/// The log in which a device marks the pages that it writes. It begins one page into its file.
-public final class DirtyLog implements AutoCloseable {
+/// The dirty log, in which a device marks the pages that it writes. It begins one page into its file.
+public final class PageLog implements AutoCloseable {
   /// The bytes for which one bit stands.
   public static final int PAGE = 4096;
 
