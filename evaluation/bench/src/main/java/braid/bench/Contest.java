@@ -191,7 +191,7 @@ interface Contest {
     /// A node has more to compile, and its compilers share the pollers' processors.
     @Override
     public int warmMillis() {
-      return 8_000;
+      return 15_000;
     }
 
     @Override

@@ -8,6 +8,7 @@ import braid.port.Port;
 import braid.port.wrap.ThroughPort;
 import braid.ssi.monitor.Continuity;
 import braid.ssi.monitor.Mep;
+import braid.ssi.wire.FrameRuns;
 import java.lang.foreign.Arena;
 
 /// Finds out whether a node serves a device, by sending continuity checks until one is answered.
@@ -43,8 +44,8 @@ final class NodeDetector extends ThroughPort {
   public int receive(Frame[] into, int max) {
     int got = super.receive(into, max);
     long now = clock.nanos();
-    int kept = 0;
-    for (int i = 0; i < got; i++) {
+    int kept = FrameRuns.before(Ethernet.TYPE_CFM, into, got);
+    for (int i = kept; i < got; i++) {
       Frame frame = into[i];
       if (Ethernet.type(frame) != Ethernet.TYPE_CFM || !mep.claims(frame)) {
         into[kept++] = frame;

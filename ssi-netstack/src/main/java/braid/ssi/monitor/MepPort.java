@@ -11,6 +11,7 @@ import braid.port.PortCounters;
 import braid.port.time.GraceSource;
 import braid.port.time.StallMeter;
 import braid.port.wrap.ThroughPort;
+import braid.ssi.wire.FrameRuns;
 import braid.ssi.wire.Macs;
 
 /// The node's end of a guest's continuity check: wraps the guest's port.
@@ -118,8 +119,8 @@ public final class MepPort extends ThroughPort {
     }
     int got = super.receive(into, max);
     drained = got < max;
-    int kept = 0;
-    for (int i = 0; i < got; i++) {
+    int kept = FrameRuns.before(Ethernet.TYPE_CFM, into, got);
+    for (int i = kept; i < got; i++) {
       Frame frame = into[i];
       if (Ethernet.type(frame) != Ethernet.TYPE_CFM || !mep.claims(frame)) {
         into[kept++] = frame;
@@ -206,8 +207,8 @@ public final class MepPort extends ThroughPort {
       if (mep.claimsBehindTags(frame)) {
         dropForeign.add(1);
         frame.release();
-      } else {
-        frames[kept++] = frame;
+      } else if (kept++ < i) {
+        frames[kept - 1] = frame;
       }
     }
     if (kept > 0) {

@@ -1,6 +1,7 @@
 package braid.ssi.view;
 
 import braid.port.Clock;
+import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
@@ -8,6 +9,7 @@ import braid.port.wrap.ThroughPort;
 import braid.ssi.pool.LatestReport;
 import braid.ssi.pool.LoadSource;
 import braid.ssi.pool.PortLoad;
+import braid.ssi.wire.FrameRuns;
 import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +70,8 @@ public final class ViewClientPort extends ThroughPort implements LoadSource {
   @Override
   public int receive(Frame[] into, int max) {
     int got = super.receive(into, max);
-    int kept = 0;
-    for (int i = 0; i < got; i++) {
+    int kept = FrameRuns.before(Ethernet.TYPE_CFM, into, got);
+    for (int i = kept; i < got; i++) {
       Frame frame = into[i];
       if (ViewMessage.isAnswer(frame)) {
         read(frame);

@@ -2,11 +2,13 @@ package braid.ssi.view;
 
 import braid.port.Clock;
 import braid.port.Counter;
+import braid.port.Ethernet;
 import braid.port.Frame;
 import braid.port.FramePool;
 import braid.port.Port;
 import braid.port.wrap.ThroughPort;
 import braid.ssi.pool.PortLoad;
+import braid.ssi.wire.FrameRuns;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -118,8 +120,8 @@ public final class ViewPort extends ThroughPort {
   @Override
   public int receive(Frame[] into, int max) {
     int got = super.receive(into, max);
-    int kept = 0;
-    for (int i = 0; i < got; i++) {
+    int kept = FrameRuns.before(Ethernet.TYPE_CFM, into, got);
+    for (int i = kept; i < got; i++) {
       Frame frame = into[i];
       if (ViewMessage.isRequest(frame)) {
         if (ViewMessage.asksForLoad(frame)) {

@@ -17,9 +17,9 @@ import braid.port.Memory;
 /// So it is no probe, no message of a bond and no statement about an address. A rule that reads
 /// more of such a frame than its addresses, VLAN and zone has to be asked for each frame.
 ///
-/// Each method returns the index behind the run that begins at `from`, which is at least
-/// `from + 1`; `to` is the index behind the last frame. Nothing is read behind the first frame that
-/// differs, and nothing is allocated.
+/// The *end* of a run is the index behind the run that begins at `from`, so at least `from + 1`;
+/// `to` is the index behind the last frame. Nothing is read behind the first frame that differs, and
+/// nothing is allocated.
 public final class FrameRuns {
   private static final int NO_DATA = -1;
   private static final int TCP = 6;
@@ -41,6 +41,16 @@ public final class FrameRuns {
   /// The frames have the same destination.
   public static int endOfDestination(Frame[] frames, int from, int to) {
     return end(frames, from, to, ADDRESS, 0);
+  }
+
+  /// How many of the `count` frames come before the first of an EtherType. A port that takes that
+  /// type out of a batch leaves these where they are.
+  public static int before(int type, Frame[] frames, int count) {
+    int i = 0;
+    while (i < count && Ethernet.type(frames[i]) != type) {
+      i++;
+    }
+    return i;
   }
 
   private static int end(Frame[] frames, int from, int to, long ofDestination, long ofSource) {
