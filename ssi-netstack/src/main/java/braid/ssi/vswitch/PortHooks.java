@@ -61,7 +61,8 @@ public final class PortHooks {
 
   /// Shows `observer` each frame that enters by the uplink or an open port, before it is forwarded.
   /// Of consecutive IP packets between the same two stations it may see only the first. The
-  /// observer may configure ports, and must not keep the frame.
+  /// observer may configure ports. It must not keep the frame, nor send any into the switch, which
+  /// is in the middle of a run.
   public static void observe(Switch hub, Consumer<Frame> observer) {
     hub.top().observer = observer;
   }
