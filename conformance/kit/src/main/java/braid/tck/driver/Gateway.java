@@ -2,6 +2,8 @@ package braid.tck.driver;
 
 import braid.kernel.LinuxException;
 import braid.kernel.socket.UnixSocket;
+import braid.tck.program.EchoServer;
+import braid.tck.program.StartException;
 import braid.tck.report.Connector;
 import braid.tck.report.NotApplicable;
 import braid.tck.report.RuleViolation;
@@ -22,6 +24,7 @@ public final class Gateway implements Connector {
   private static final int SERVER = 54;
 
   private final Connector connector;
+  private final EchoServer.Starter server;
 
   /// Null if the gateway has not answered ARP.
   private @Nullable GatewayFrames frames;
@@ -32,15 +35,16 @@ public final class Gateway implements Connector {
   /// Whether the obstacle is a fault of the device, and not mere silence.
   private boolean faulty;
 
-  private Gateway(Connector connector) {
+  private Gateway(Connector connector, EchoServer.Starter server) {
     this.connector = connector;
+    this.server = server;
   }
 
   /// Asks a device for its addresses, and whether it answers pings, in a session of its own.
   ///
   /// @param address its IPv4 address, or 0 to ask by DHCP
-  public static Gateway find(Subject subject, int address) {
-    Gateway found = new Gateway(subject.connector());
+  public static Gateway find(Subject subject, int address, EchoServer.Starter server) {
+    Gateway found = new Gateway(subject.connector(), server);
     try (NetDriver driver = NetDriver.attach(subject, Setup.SPLIT)) {
       GatewayFrames to =
           address == 0
@@ -119,6 +123,17 @@ public final class Gateway implements Connector {
       throw new NotApplicable(obstacle);
     }
     return frames;
+  }
+
+  /// Starts the echo server behind this gateway, and returns what ends it.
+  ///
+  /// @throws NotApplicable if the kit cannot provide one
+  public Runnable startEchoServer(String address) {
+    try {
+      return server.startEchoServer(address);
+    } catch (StartException e) {
+      throw new NotApplicable(String.valueOf(e.getMessage()));
+    }
   }
 
   /// A gateway need not answer, but it must not break its ring or end the session when it is asked.

@@ -12,10 +12,11 @@ import java.util.stream.Stream;
 
 /// A back-end that a shell command starts. Its stale sockets are removed before each start, because
 /// many programs refuse to bind a path that exists. Any thread may close it.
-public final class BackEndCommand implements Restartable, AutoCloseable {
+public final class BackEndCommand implements Restartable, EchoServer.Starter, AutoCloseable {
   private static final int S_IFMT = 0xf000;
   private static final int S_IFSOCK = 0xc000;
 
+  private final List<String> prefix;
   private final ChildProgram program;
   private final List<Path> sockets;
 
@@ -33,6 +34,7 @@ public final class BackEndCommand implements Restartable, AutoCloseable {
             socket + " is taken by a file or a running program. Choose another path for --start");
       }
     }
+    this.prefix = List.copyOf(prefix);
     this.program =
         new ChildProgram(
             Stream.concat(prefix.stream(), Stream.of("sh", "-c", command)).toList(), log);
@@ -66,6 +68,11 @@ public final class BackEndCommand implements Restartable, AutoCloseable {
   public void start() {
     removeSockets();
     program.start();
+  }
+
+  @Override
+  public Runnable startEchoServer(String address) {
+    return IsolatedNetwork.startEchoServer(prefix, program.pid(), address);
   }
 
   @Override

@@ -34,6 +34,7 @@ public final class DeviceRules {
 
   /// The further tests of a device that is its guest's gateway.
   public static List<Case> ofGateways() {
-    return AnnotatedCases.of(GatewayTests.class);
+    return Stream.concat(AnnotatedCases.of(GatewayTests.class).stream(), FlowTests.all().stream())
+        .toList();
   }
 }

@@ -35,16 +35,16 @@ final class GatewayTests {
 
   private GatewayTests() {}
 
-  private static GatewayFrames frames(Subject subject) {
+  static Gateway gateway(Subject subject) {
     Gateway gateway = Gateway.of(subject);
     if (gateway == null) {
       throw new NotApplicable("it needs a device that is a gateway (--gateway)");
     }
-    return gateway.frames();
+    return gateway;
   }
 
   private static List<Question> questions(Subject subject) {
-    GatewayFrames frames = frames(subject);
+    GatewayFrames frames = gateway(subject).frames();
     return List.of(
         new Question("ARP", frames::arpRequest, frames::isArpReply),
         new Question(
@@ -63,7 +63,7 @@ final class GatewayTests {
         driver.start();
         driver.send(Packet.of(questions(subject).getFirst().request.get()));
         Packet reply = Gateway.ask(driver, question.request, question.isReply, question.protocol);
-        frames(subject).checkHeaders(reply);
+        gateway(subject).frames().checkHeaders(reply);
         check.run(driver, question, reply);
       } catch (NotApplicable e) {
         unanswered = e;

@@ -4,6 +4,7 @@ import braid.tck.choice.Effort;
 import braid.tck.choice.SessionPlan;
 import braid.tck.driver.Gateway;
 import braid.tck.driver.TapEndpoint;
+import braid.tck.program.EchoServer;
 import braid.tck.program.Restartable;
 import braid.tck.program.StartException;
 import braid.tck.report.Case;
@@ -41,6 +42,7 @@ public final class DeviceRun {
   private final BackEndConnector connector;
   private Subject subject;
   private OptionalInt gatewayAddress = OptionalInt.empty();
+  private EchoServer.Starter echoServer;
   private final boolean restarts;
   private final List<Verdict> verdicts = new CopyOnWriteArrayList<>();
 
@@ -66,6 +68,7 @@ public final class DeviceRun {
     this.connector = new BackEndConnector(subject, program, startLimit);
     this.subject = subject.by(connector);
     this.restarts = program != null;
+    this.echoServer = program instanceof EchoServer.Starter starter ? starter : EchoServer.NONE;
   }
 
   /// Before [#run], has it judge the device as its guest's gateway. The caller must have isolated
@@ -74,6 +77,11 @@ public final class DeviceRun {
   /// @param address the gateway's IPv4 address, or 0 to ask by DHCP
   public void judgeAsGateway(int address) {
     gatewayAddress = OptionalInt.of(address);
+  }
+
+  /// Before [#run], names what provides the server behind a gateway, in place of the program.
+  public void echoBy(EchoServer.Starter starter) {
+    echoServer = starter;
   }
 
   /// Before [#run], sets how many sessions it generates. The searches share the extra time equally.
@@ -122,7 +130,7 @@ public final class DeviceRun {
   }
 
   private void findGateway(int address) {
-    subject = subject.by(Gateway.find(subject, address));
+    subject = subject.by(Gateway.find(subject, address, echoServer));
   }
 
   private Verdict judge(Case test, Verdict goodGuest) {

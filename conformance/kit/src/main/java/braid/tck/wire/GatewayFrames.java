@@ -33,7 +33,7 @@ public record GatewayFrames(long guestMac, int guest, long gatewayMac, int gatew
   private static final int OPTIONS = BOOTP + 240;
   private static final int TRANSACTION = 0x4b18_0001;
 
-  private ByteBuffer ethernet(long to, int type, int bytes) {
+  ByteBuffer ethernet(long to, int type, int bytes) {
     ByteBuffer frame = ByteBuffer.wrap(new byte[Math.max(FRAME_MIN, bytes)]);
     return putMac(putMac(frame, to), guestMac).putShort((short) type);
   }

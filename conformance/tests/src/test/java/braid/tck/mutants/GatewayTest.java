@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import braid.tck.Conformance;
 import braid.tck.device.ReferenceGateway;
+import braid.tck.program.BackEndCommand;
+import braid.tck.program.EchoServer;
 import braid.tck.report.Case;
 import braid.tck.report.Outcome;
 import braid.tck.report.Subject;
@@ -32,6 +34,11 @@ class GatewayTest {
   @TempDir Path folder;
 
   private List<Verdict> judge(int address, int patienceMillis, Predicate<Case> chosen) {
+    return judge(address, patienceMillis, _ -> () -> {}, chosen);
+  }
+
+  private List<Verdict> judge(
+      int address, int patienceMillis, EchoServer.Starter server, Predicate<Case> chosen) {
     DeviceRun run =
         new DeviceRun(
             new Subject(folder.resolve("s"), patienceMillis, false),
@@ -39,6 +46,7 @@ class GatewayTest {
             null,
             Duration.ZERO);
     run.judgeAsGateway(address);
+    run.echoBy(server);
     run.run(_ -> {});
     return run.findings().verdicts();
   }
@@ -75,6 +83,29 @@ class GatewayTest {
       assertThat(verdicts.subList(1, verdicts.size()))
           .allMatch(Verdict::leftOut)
           .allMatch(verdict -> verdict.detail().equals("the gateway does not answer ARP"));
+    }
+  }
+
+  @Test
+  void withoutItsOwnNamespaceTheKitSkipsTheTestsOfData() throws Exception {
+    try (AutoCloseable _ = new ReferenceGateway().apply(folder.resolve("s"), folder);
+        BackEndCommand exposed =
+            new BackEndCommand(List.of(), "exec sleep 600", List.of(), folder.resolve("log"))) {
+      exposed.start();
+      assertThat(judge(GATEWAY, 10_000, exposed, test -> test.name().contains("gateway carries")))
+          .hasSize(8)
+          .allMatch(verdict -> verdict.leftOut() && verdict.detail().contains("--isolated"));
+    }
+  }
+
+  @Test
+  void aGatewayThatPassesNothingOnSkipsTheTestsOfData() throws Exception {
+    Mutant deaf = Mutant.ofReference("RingPump", "    odd(bytes);", "    bytes[25] &= 0x0f;");
+    try (AutoCloseable _ =
+        deaf.in(ReferenceGateway.class, "braid.tck.device").apply(folder.resolve("s"), folder)) {
+      assertThat(judge(GATEWAY, 2_000, test -> test.name().matches(".*carries .* over IPv6")))
+          .hasSize(2)
+          .allMatch(verdict -> verdict.leftOut() && verdict.detail().contains("passes nothing on"));
     }
   }
 
