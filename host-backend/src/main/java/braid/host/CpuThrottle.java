@@ -74,8 +74,9 @@ final class CpuThrottle {
     return resting;
   }
 
-  /// When it is to be looked at again; [Long#MAX_VALUE] when it does not rest.
+  /// When it is to be looked at again; [Long#MAX_VALUE] when it does not rest. A rest stays due
+  /// until [#resting] has shown its end, because work may have been put off a moment before.
   long deadline() {
-    return resting() ? until : Long.MAX_VALUE;
+    return resting ? until : Long.MAX_VALUE;
   }
 }

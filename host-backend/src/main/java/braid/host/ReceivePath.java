@@ -445,14 +445,12 @@ final class ReceivePath implements QueuePath {
       return false;
     }
     to.effort().settle();
-    if (to.effort().resting()) {
-      return false;
-    }
+    boolean resting = to.effort().resting();
     if (held.count() > 0) {
-      return more || to.queue().armForMore();
+      return !resting && (more || to.queue().armForMore());
     }
     if (to.queue().available() == 0) {
-      // The cable checks for room after this.
+      // The cable checks for room after this, and a rest may be over by then.
       to.queue().arm();
     }
     return false;
@@ -464,8 +462,9 @@ final class ReceivePath implements QueuePath {
   }
 
   private long retryAt() {
-    if (queue != null && queue.effort().resting()) {
-      return queue.effort().deadline();
+    long restsUntil = queue != null && enabled ? queue.effort().deadline() : Long.MAX_VALUE;
+    if (restsUntil != Long.MAX_VALUE) {
+      return restsUntil;
     }
     if (paused || held.count() == 0) {
       return Long.MAX_VALUE;

@@ -144,6 +144,34 @@ class CpuThrottleTest {
     }
   }
 
+  /// A clock that runs on during a turn can end the rest between these two calls.
+  @Test
+  void aRestThatEndsAfterArmingStillWakesTheWorker() {
+    table(SIZE, 200, 0);
+    offer(TX, 2, SIZE);
+    assertThat(receive()).isEqualTo(1);
+    assertThat(device.pair(0).arm()).isFalse();
+    clock.advance(REST);
+    assertThat(device.pair(0).deadline()).isLessThanOrEqualTo(clock.nanos());
+    assertThat(receive()).isEqualTo(1);
+  }
+
+  @Test
+  void aReceiveQueueIsDueUntilItsRestWasSeenToEnd() {
+    table(SIZE, 12, WRITE);
+    offer(RX, SIZE / 2, SIZE);
+    give(1500);
+    assertThat(device.pair(0).room()).isZero();
+    assertThat(device.pair(0).arm()).isFalse();
+    clock.advance(REST);
+    assertThat(device.pair(0).deadline()).isLessThanOrEqualTo(clock.nanos());
+    device.enable(RX, false);
+    assertThat(device.pair(0).deadline()).isEqualTo(Long.MAX_VALUE);
+    device.enable(RX, true);
+    assertThat(device.pair(0).arm()).isFalse();
+    assertThat(device.pair(0).deadline()).isEqualTo(Long.MAX_VALUE);
+  }
+
   /// 64 of them were read in one turn, for 35 ms.
   @Test
   void whatADisabledQueueOffersIsThrownAwayNoFaster() {

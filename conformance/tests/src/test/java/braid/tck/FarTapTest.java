@@ -36,12 +36,12 @@ class FarTapTest {
   private AutoCloseable device() {
     IoUring ring = new IoUring(256);
     Worker worker = new Worker("device", Clock.SYSTEM, ring, 20_000);
-    VhostNetDevice device = new VhostNetDevice("near", Clock.SYSTEM, ring);
+    VhostNetDevice device = new VhostNetDevice("near", worker.clock(), ring);
     Tap tap = Tap.open(TAP);
     tap.offload(true, true, true, true, false);
     KernelPort port =
         new KernelPort(
-            TAP, tap, ring, Clock.SYSTEM, Arena.global().allocate(KernelPort.memoryFor(64), 64));
+            TAP, tap, ring, worker.clock(), Arena.global().allocate(KernelPort.memoryFor(64), 64));
     var settings =
         new VhostUserEndpoint.Settings(
             "near",
