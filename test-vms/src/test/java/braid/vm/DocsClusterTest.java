@@ -11,13 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The cluster of three hosts in docs/cluster.md, exactly as written there: from nothing to a
-/// guest on the NICs of all three, by its commands alone.
+/// The cluster of three hosts in docs/start.md and docs/cluster.md, exactly as written there: from
+/// nothing to a guest on the NICs of all three, by their commands alone.
 @Tag("real")
 @Tag("extended")
 class DocsClusterTest {
@@ -25,6 +26,7 @@ class DocsClusterTest {
   private static final Pattern SECTION =
       Pattern.compile("(?ms)^## A cluster of three hosts$(.*?)^##");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(sh|yaml)\n(.*?)^```$");
+  private static final Pattern ON_FIRST_HOST = Pattern.compile("(?m)^braid cluster \\w+");
   private static final Pattern JOIN = Pattern.compile("^(braid join \\S+)$");
   private static final Pattern READY = Pattern.compile("node is ready");
   private static final Duration WAIT = Duration.ofMinutes(2);
@@ -36,8 +38,13 @@ class DocsClusterTest {
     Matcher section = SECTION.matcher(Files.readString(Path.of("..", "docs", "cluster.md")));
     assertThat(section.find()).as("the section of the docs").isTrue();
     List<String> shell = blocks(section.group(1), "sh");
-    assertThat(shell).hasSize(2);
-    List<String> onAlpha = shell.getFirst().lines().toList();
+    assertThat(shell).hasSize(1);
+    List<String> onAlpha =
+        ON_FIRST_HOST
+            .matcher(Files.readString(Path.of("..", "docs", "start.md")))
+            .results()
+            .map(MatchResult::group)
+            .toList();
     assertThat(onAlpha).hasSize(2);
 
     try (Testbed testbed = Testbed.open(Path.of("target", "logs", "docs-cluster"))) {
