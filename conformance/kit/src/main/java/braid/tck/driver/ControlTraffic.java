@@ -33,7 +33,7 @@ final class ControlTraffic extends QueueTraffic {
   @Override
   public void offer() {
     byte[] command = layout.cuts().isEmpty() ? PROMISCUOUS_ON : addressTable();
-    offered.put(driver.offerCommand(command, 0, layout), command);
+    driver.memory.across(() -> offered.put(driver.offerCommand(command, 0, layout), command));
   }
 
   @Override

@@ -32,7 +32,8 @@ public final class DriverMemory implements AutoCloseable {
     HIGH,
     /// In eight regions in turn. Their front-end addresses and their table are in reverse order.
     SPREAD,
-    /// The same, and some buffers and tables begin in one region and end in the next.
+    /// The same, and some of the buffers that are offered by [#across], and of their tables, begin
+    /// in one region and end in the next.
     ACROSS
   }
 
@@ -80,6 +81,7 @@ public final class DriverMemory implements AutoCloseable {
   private final List<Long> borders;
 
   private int turn;
+  private boolean crossing;
 
   DriverMemory(Placement placement, boolean unaligned) {
     this.placement = placement;
@@ -98,6 +100,17 @@ public final class DriverMemory implements AutoCloseable {
     return LongStream.of(counts).map(count -> count << 20).boxed().toList();
   }
 
+  /// Makes an offer that may lie across borders. Those are few, so they are kept for the buffers
+  /// that a session judges: a probe or an idle ring would hold them in vain.
+  void across(Runnable offer) {
+    crossing = placement == Placement.ACROSS;
+    try {
+      offer.run();
+    } finally {
+      crossing = false;
+    }
+  }
+
   /// Takes room for a buffer, of zeros.
   ///
   /// @return its offset
@@ -112,7 +125,7 @@ public final class DriverMemory implements AutoCloseable {
 
   /// @param before how many bytes lie before a border, if one of `crossable` is free
   private long take(int bytes, int skew, List<Long> crossable, int before) {
-    if (placement == Placement.ACROSS && before > 0 && bytes < MARGIN / 2) {
+    if (crossing && before > 0 && bytes < MARGIN / 2) {
       for (long border : crossable) {
         if (claim(border - before, bytes)) {
           return border - before;

@@ -35,6 +35,9 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   /// What the acknowledgement of a command holds until the device writes it.
   private static final byte UNANSWERED = 0x55;
 
+  /// The first receive buffers get the probes, whose loss is no fault.
+  private static final int PROBED_BUFFERS = 8;
+
   private static final int CONTROL_SIZE_MIN = 4;
   private static final int HASH_BYTES = 8;
 
@@ -48,6 +51,9 @@ public final class NetDriver extends Session implements TrafficEndpoint {
   private @Nullable WireMessage inflight;
   private List<BufferLayout> receiveLayouts = List.of(BufferLayout.WHOLE);
   private int receiveBuffers;
+
+  /// Buffers that the receive queue under test has got.
+  private int testedBuffers;
 
   /// The next start leaves the ring under test disabled.
   private boolean startsDisabled;
@@ -331,7 +337,12 @@ public final class NetDriver extends Session implements TrafficEndpoint {
       if (ring.queue.free() < layout.entries(0)) {
         break;
       }
-      ring.queue.offer(layout.writable(memory, setup.buffer()), layout);
+      Runnable offer = () -> ring.queue.offer(layout.writable(memory, setup.buffer()), layout);
+      if (ring.index == setup.style().queue().receiveIndex() && ++testedBuffers > PROBED_BUFFERS) {
+        memory.across(offer);
+      } else {
+        offer.run();
+      }
       receiveBuffers++;
       count++;
     }

@@ -21,6 +21,15 @@ public enum QueueKind {
     return this == RECEIVE || this == SECOND_RECEIVE;
   }
 
+  /// The number of its ring if it [#receives], and otherwise -1.
+  int receiveIndex() {
+    return switch (this) {
+      case RECEIVE -> 0;
+      case SECOND_RECEIVE -> 2;
+      default -> -1;
+    };
+  }
+
   /// What the name of a test on this queue ends with, such as ", receive queue".
   public String suffix() {
     return ", " + name().toLowerCase(Locale.ROOT).replace('_', ' ') + " queue";

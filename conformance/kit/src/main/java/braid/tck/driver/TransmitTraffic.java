@@ -56,7 +56,8 @@ public final class TransmitTraffic extends QueueTraffic {
   public void offer() {
     Transfer frame = ends == null ? Transfer.unchanged(frame(frameBytes())) : nextFrame(ends, true);
     byte[] bytes = frame.packet().bytes();
-    offered.put(queue().offer(layout.readable(driver.memory, bytes), layout), bytes);
+    DriverMemory memory = driver.memory;
+    memory.across(() -> offered.put(queue().offer(layout.readable(memory, bytes), layout), bytes));
     if (ends != null && !lossy) {
       expected.add(frame);
     }

@@ -91,6 +91,47 @@ class GeneratedSessionsTest {
   }
 
   @Test
+  void sentFramesLieAcrossRegions() throws Exception {
+    assertFailsAcrossRegions(
+        Mutant.ofReference("RingPlaces", "writes), done);", "writes), 0);"),
+        "",
+        ", second transmit queue");
+  }
+
+  /// A probe may be lost, so such a buffer must get a frame that counts.
+  @Test
+  void aFrameThatIsLostInABufferAcrossRegionsIsMissed() throws Exception {
+    assertFailsAcrossRegions(
+        Mutant.ofReference(
+            "RingPump",
+            "    fill(done, bytes);",
+            """
+            long address = done.getFirst().chain().parts().getFirst().address();
+            if (session.memory.restOfRegion(address) < bytes.length) { return true; }
+            fill(done, bytes);
+            """),
+        ", receive queue",
+        ", second receive queue");
+  }
+
+  private void assertFailsAcrossRegions(Mutant faulty, String... queues) throws Exception {
+    Subject subject =
+        new Subject(folder.resolve("near"), 2_000, false).withFar(folder.resolve("far"));
+    try (AutoCloseable _ =
+        faulty
+            .in(ReferenceTarget.class, "braid.tck.device")
+            .apply(subject.socket(), subject.far())) {
+      for (String queue : queues) {
+        String name = "generated sessions, split ring" + queue + ": traffic is intact with memory=";
+        assertThat(Conformance.run(Conformance.session(name + "spread").orElseThrow(), subject))
+            .matches(each -> each.passed() && !each.leftOut());
+        assertThat(Conformance.run(Conformance.session(name + "across").orElseThrow(), subject))
+            .matches(each -> !each.passed());
+      }
+    }
+  }
+
+  @Test
   void aNameOfNoLegalSessionIsRefused() {
     assertThat(List.of("layout=chain-and-table", "ids=descending in-order=on", "size=63"))
         .allMatch(
