@@ -86,6 +86,10 @@ public final class ReceiveTraffic extends QueueTraffic {
   /// shows whether it has, however slow the device is.
   @Override
   void excuseLoss() {
+    if (ring.index() > 0 && !queue().hasUsed() && driver.rx(0).queue().hasUsed()) {
+      // The frame may be there, and then this queue owes no notification.
+      reap();
+    }
     if (expected.isEmpty()
         || driver.channel().misses() == missesBeforeSending
         || driver.waitedNanos() < TRANSLATION_NANOS
@@ -185,6 +189,7 @@ public final class ReceiveTraffic extends QueueTraffic {
   /// The device may have dropped the frames that are due, but those that it delivers must be whole.
   @Override
   public void recover() {
+    long position = queue().base();
     driver.refills(true);
     driver.rings().stream()
         .filter(Ring::receives)
@@ -196,6 +201,10 @@ public final class ReceiveTraffic extends QueueTraffic {
           kept);
     }
     expected.clear();
+    if (ring.index() > 0 && queue().base() == position) {
+      // A device may use the first queue until this one is ready, or has sent the flow again.
+      driver.happensAfter(ends::open, () -> queue().base() != position);
+    }
   }
 
   @Override

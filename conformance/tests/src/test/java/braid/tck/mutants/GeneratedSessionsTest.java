@@ -132,6 +132,49 @@ class GeneratedSessionsTest {
   }
 
   @Test
+  void aDeviceMayUseTheFirstQueueUntilAMovedOneIsReady() throws Exception {
+    assertThat(judgeWithDetour("place != 0 && place != queue.descriptors"))
+        .matches(each -> each.passed() && !each.leftOut());
+  }
+
+  @Test
+  void aFlowThatMovesToAnotherQueueIsNoMissingNotification() throws Exception {
+    assertThat(judgeWithDetour("queue.completed == 5"))
+        .matches(each -> each.leftOut() && each.detail().contains("moved the flow"));
+  }
+
+  /// @param when makes the device give the second queue's next two frames to the first
+  private Verdict judgeWithDetour(String when) throws Exception {
+    String chosen = "QueueSide queue = session.queues.get(2 * session.card.pair(packet));";
+    String detour =
+        """
+        if (queue == session.queues.get(2)) {
+          left = %s ? 2 : left;
+          place = queue.descriptors;
+          if (left-- > 0) { queue = session.queues.getFirst(); }
+        }
+        """;
+    Mutant detouring =
+        Mutant.ofReference(
+            "RingPump",
+            chosen,
+            chosen + detour.formatted(when),
+            "  private void receive() {",
+            "  private long place; private int left; private void receive() {");
+    Subject subject =
+        new Subject(folder.resolve("near"), 10_000, false).withFar(folder.resolve("far"));
+    try (AutoCloseable _ =
+        detouring
+            .in(ReferenceTarget.class, "braid.tck.device")
+            .apply(subject.socket(), subject.far())) {
+      String name =
+          "generated sessions, split ring, second receive queue: traffic is intact with"
+              + " calls=awaited midway=move";
+      return Conformance.run(Conformance.session(name).orElseThrow(), subject);
+    }
+  }
+
+  @Test
   void aNameOfNoLegalSessionIsRefused() {
     assertThat(List.of("layout=chain-and-table", "ids=descending in-order=on", "size=63"))
         .allMatch(

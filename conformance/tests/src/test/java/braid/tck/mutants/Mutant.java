@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
@@ -32,11 +33,14 @@ record Mutant(
     List<String> breaks,
     List<String> tests,
     boolean packed) {
-  /// One change of a class of the reference device.
-  static Mutant ofReference(String in, String piece, String replacement) {
+  /// Changes of a class of the reference device.
+  ///
+  /// @param changes each piece, followed by what it becomes
+  static Mutant ofReference(String in, String... changes) {
+    List<List<String>> pairs = Stream.of(changes).gather(Gatherers.windowFixed(2)).toList();
     return one(
         Map.of("module", "conformance/kit", "package", "braid.tck.device"),
-        Map.of("in", in, "change", List.of(List.of(piece, replacement)), "tests", List.of(in)));
+        Map.of("in", in, "change", pairs, "tests", List.of(in)));
   }
 
   /// Reads a list of them from a file beside this class.
