@@ -66,15 +66,13 @@ public final class FlowFrames {
 
   /// Returns a frame that is positioned after its ports.
   private ByteBuffer ip(byte protocol, int payload) {
-    ByteBuffer frame =
-        link.ethernet(link.gatewayMac(), ipv6 ? 0x86dd : 0x0800, transport + payload);
+    ByteBuffer frame;
     if (ipv6) {
+      frame = link.ethernet(link.gatewayMac(), 0x86dd, transport + payload);
       frame.putInt(0x6000_0000).putShort((short) payload).put(protocol).put((byte) 64);
       frame.put(guest).put(server);
     } else {
-      frame.putShort((short) 0x4500).putShort((short) (20 + payload)).putInt(0);
-      frame.put((byte) 64).put(protocol).putShort((short) 0).put(guest).put(server);
-      frame.putShort(24, (short) ~TestFrames.sum(frame.array(), IP, transport, 0));
+      frame = link.ipv4(ByteBuffer.wrap(server).getInt(), protocol, payload);
     }
     return frame.putShort(guestPort).putShort(serverPort);
   }

@@ -43,9 +43,14 @@ public record GatewayFrames(long guestMac, int guest, long gatewayMac, int gatew
   }
 
   private ByteBuffer ipv4(int protocol, int payload) {
+    return ipv4(gateway, protocol, payload);
+  }
+
+  /// Returns a frame by way of the gateway, which is positioned after its IP header.
+  ByteBuffer ipv4(int to, int protocol, int payload) {
     ByteBuffer frame = ethernet(gatewayMac, IPV4, TRANSPORT + payload);
     frame.putShort((short) 0x4500).putShort((short) (20 + payload)).putInt(0);
-    frame.put((byte) 64).put((byte) protocol).putShort((short) 0).putInt(guest).putInt(gateway);
+    frame.put((byte) 64).put((byte) protocol).putShort((short) 0).putInt(guest).putInt(to);
     return frame.putShort(24, (short) ~TestFrames.sum(frame.array(), IP, TRANSPORT, 0));
   }
 
