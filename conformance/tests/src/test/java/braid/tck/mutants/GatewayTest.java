@@ -33,6 +33,10 @@ class GatewayTest {
 
   @TempDir Path folder;
 
+  private AutoCloseable start(Mutant mutant) throws Exception {
+    return mutant.in(ReferenceGateway.class, "braid.tck.device").apply(folder.resolve("s"), folder);
+  }
+
   private List<Verdict> judge(int address, int patienceMillis, Predicate<Case> chosen) {
     return judge(address, patienceMillis, _ -> () -> {}, chosen);
   }
@@ -101,8 +105,7 @@ class GatewayTest {
   @Test
   void aGatewayThatPassesNothingOnSkipsTheTestsOfData() throws Exception {
     Mutant deaf = Mutant.ofReference("RingPump", "    odd(bytes);", "    bytes[25] &= 0x0f;");
-    try (AutoCloseable _ =
-        deaf.in(ReferenceGateway.class, "braid.tck.device").apply(folder.resolve("s"), folder)) {
+    try (AutoCloseable _ = start(deaf)) {
       assertThat(judge(GATEWAY, 2_000, test -> test.name().matches(".*carries .* over IPv6")))
           .hasSize(2)
           .allMatch(verdict -> verdict.leftOut() && verdict.detail().contains("passes nothing on"));
@@ -119,8 +122,7 @@ class GatewayTest {
   }
 
   private void isFound(Mutant mutant) throws Exception {
-    try (AutoCloseable _ =
-        mutant.in(ReferenceGateway.class, "braid.tck.device").apply(folder.resolve("s"), folder)) {
+    try (AutoCloseable _ = start(mutant)) {
       assertThat(judge(GATEWAY, 10_000, test -> mutant.tests().contains(test.name())))
           .hasSameSizeAs(mutant.tests())
           .noneMatch(Verdict::passed);
@@ -130,8 +132,7 @@ class GatewayTest {
   @Test
   void answersWithDataValidShowNothingOfNeedsCsum() throws Exception {
     Mutant valid = Mutant.ofReference("RingPump", "    odd(bytes);", "    bytes[0] = 2;");
-    try (AutoCloseable _ =
-        valid.in(ReferenceGateway.class, "braid.tck.device").apply(folder.resolve("s"), folder)) {
+    try (AutoCloseable _ = start(valid)) {
       assertThat(judge(GATEWAY, 10_000, test -> test.name().contains("with guest csum a gateway")))
           .singleElement()
           .matches(Verdict::leftOut);

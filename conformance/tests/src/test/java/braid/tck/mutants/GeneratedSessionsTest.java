@@ -19,6 +19,14 @@ class GeneratedSessionsTest {
 
   @TempDir Path folder;
 
+  private Subject subject(int patience) {
+    return new Subject(folder.resolve("near"), patience, false).withFar(folder.resolve("far"));
+  }
+
+  private static AutoCloseable start(Mutant mutant, Subject at) throws Exception {
+    return mutant.in(ReferenceTarget.class, "braid.tck.device").apply(at.socket(), at.far());
+  }
+
   @Test
   void eachOfThreeFaultsGetsItsOwnNameWhichRepeatsIt() throws Exception {
     Mutant faulty =
@@ -33,14 +41,10 @@ class GeneratedSessionsTest {
               bytes[900] ^= 1;
             }
             """);
-    Subject subject =
-        new Subject(folder.resolve("near"), 10_000, false).withFar(folder.resolve("far"));
+    Subject subject = subject(10_000);
     List<Case> search =
         Conformance.cases().stream().filter(test -> test.name().equals(SEARCH)).toList();
-    try (AutoCloseable _ =
-        faulty
-            .in(ReferenceTarget.class, "braid.tck.device")
-            .apply(subject.socket(), subject.far())) {
+    try (AutoCloseable _ = start(faulty, subject)) {
       List<Verdict> failed =
           Conformance.run(subject, search, _ -> {}).verdicts().stream()
               .filter(verdict -> !verdict.passed())
@@ -75,12 +79,8 @@ class GeneratedSessionsTest {
             fill(done, bytes);
             if (missed) { ring.rewind(first); return true; }
             """);
-    Subject subject =
-        new Subject(folder.resolve("near"), 10_000, false).withFar(folder.resolve("far"));
-    try (AutoCloseable _ =
-        dropping
-            .in(ReferenceTarget.class, "braid.tck.device")
-            .apply(subject.socket(), subject.far())) {
+    Subject subject = subject(10_000);
+    try (AutoCloseable _ = start(dropping, subject)) {
       for (String picks : List.of("iommu=on", "calls=awaited iommu=on")) {
         Case session =
             Conformance.session(SEARCH + ": traffic is intact with " + picks).orElseThrow();
@@ -115,12 +115,8 @@ class GeneratedSessionsTest {
   }
 
   private void assertFailsAcrossRegions(Mutant faulty, String... queues) throws Exception {
-    Subject subject =
-        new Subject(folder.resolve("near"), 2_000, false).withFar(folder.resolve("far"));
-    try (AutoCloseable _ =
-        faulty
-            .in(ReferenceTarget.class, "braid.tck.device")
-            .apply(subject.socket(), subject.far())) {
+    Subject subject = subject(2_000);
+    try (AutoCloseable _ = start(faulty, subject)) {
       for (String queue : queues) {
         String name = "generated sessions, split ring" + queue + ": traffic is intact with memory=";
         assertThat(Conformance.run(Conformance.session(name + "spread").orElseThrow(), subject))
@@ -161,12 +157,8 @@ class GeneratedSessionsTest {
             chosen + detour.formatted(when),
             "  private void receive() {",
             "  private long place; private int left; private void receive() {");
-    Subject subject =
-        new Subject(folder.resolve("near"), 10_000, false).withFar(folder.resolve("far"));
-    try (AutoCloseable _ =
-        detouring
-            .in(ReferenceTarget.class, "braid.tck.device")
-            .apply(subject.socket(), subject.far())) {
+    Subject subject = subject(10_000);
+    try (AutoCloseable _ = start(detouring, subject)) {
       String name =
           "generated sessions, split ring, second receive queue: traffic is intact with"
               + " calls=awaited midway=move";
