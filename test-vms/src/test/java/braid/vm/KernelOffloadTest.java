@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import braid.control.Json;
 import braid.control.NodeView;
+import braid.kernel.Fd;
+import braid.kernel.net.TcxProgram;
 import braid.vm.wiring.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +105,21 @@ class KernelOffloadTest {
     assertOffloaded();
     host.stopNode();
     assertHostIsClean();
+  }
+
+  @Test
+  @Tag("long")
+  void aTcxProgramThatComesLaterEndsTheOffloadWhileItStays() throws IOException {
+    start("offload-tcx", PACKET_NICS);
+    assertOffloaded();
+
+    try (Fd _ = TcxProgram.attach(host.network().name(), "eth0", TcxProgram.INGRESS)) {
+      // No status before the answer: it makes the node read the kernel's filters at once.
+      awaitAnswer(GATEWAY);
+      assertThat(host.run(ping(GATEWAY))).contains(" 0% packet loss").doesNotContain("DUP");
+      awaitObstacle("tcx program");
+    }
+    assertOffloaded();
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import braid.control.RefusedException;
+import braid.kernel.Fd;
+import braid.kernel.net.TcxProgram;
 import braid.vm.wiring.BridgeCluster;
 import braid.vm.wiring.Machine;
 import braid.vm.wiring.Topology;
@@ -230,6 +232,20 @@ class LenderFirewallTest {
       assertThat(filters()).contains("tbf", "pref 1 u32");
     } finally {
       beta.shell("tc qdisc del dev eth0 root; tc qdisc del dev eth0 clsact");
+    }
+    awaitBypass(true);
+  }
+
+  @Test
+  void aTcxProgramThatComesDuringALoanCutsNoBorrowerOff() {
+    borrow();
+    cluster.awaitPing(BORROWED);
+    awaitBypass(true);
+
+    try (Fd _ = TcxProgram.attach(beta.network().name(), "eth0", TcxProgram.INGRESS)) {
+      awaitBypass(false);
+      assertTreatedAsTheLan();
+      assertThat(cluster.awaitLender(alpha)).isEqualTo(beta);
     }
     awaitBypass(true);
   }

@@ -145,6 +145,12 @@ public final class BridgeBypass {
         .orElse("");
   }
 
+  /// Whether either interface has a tcx program. That is the only [#obstacle] which the kernel does
+  /// not announce, so the caller has to poll for it.
+  public boolean hasTcx() {
+    return PortPrograms.hasTcx(uplink.index()) || PortPrograms.hasTcx(tap.index());
+  }
+
   /// Whether no other program has removed the filters or enabled the port since [#open].
   public boolean intact() {
     return slots.stream().noneMatch(slot -> slot.check().attached().isEmpty())

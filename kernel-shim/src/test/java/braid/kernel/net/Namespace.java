@@ -64,6 +64,11 @@ public final class Namespace implements AutoCloseable {
 
   /// Runs `action` on a new thread in the namespace.
   public <T> CompletableFuture<T> run(Callable<T> action) {
+    return run(name, action);
+  }
+
+  /// The same in any namespace that `ip netns` knows.
+  static <T> CompletableFuture<T> run(String name, Callable<T> action) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()

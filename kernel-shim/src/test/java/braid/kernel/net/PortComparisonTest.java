@@ -2,9 +2,8 @@ package braid.kernel.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import braid.kernel.jextract.Sys;
+import braid.kernel.Fd;
 import braid.kernel.net.RuleEvents.Change;
 import braid.kernel.rules.Difference;
 import braid.kernel.rules.PortComparison;
@@ -95,14 +94,12 @@ class PortComparisonTest {
   void aTcxProgramThatComesLaterIsFoundWithoutANotification() {
     PortComparison kept = new PortComparison();
     assertThat(inside(() -> kept.update(subject, Set.of(), false)).differences()).isEmpty();
-    int uplink = subject.pairs().getFirst().uplink().index();
-    int result =
-        inside(() -> RedirectObstacleTest.attachTcx(uplink, RedirectObstacleTest.TCX_INGRESS));
-    assumeTrue(result != -Sys.EINVAL(), "tcx needs Linux 6.6");
 
-    assertThat(inside(() -> kept.update(subject, Set.of(), false)).differences())
-        .extracting(Difference::name)
-        .containsExactly("tc/eth0");
+    try (Fd _ = TcxProgram.attach(space.name(), "eth0", TcxProgram.INGRESS)) {
+      assertThat(inside(() -> kept.update(subject, Set.of(), false)).differences())
+          .extracting(Difference::name)
+          .containsExactly("tc/eth0");
+    }
   }
 
   @ParameterizedTest

@@ -1,17 +1,12 @@
 package braid.kernel.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import braid.kernel.Fd;
-import braid.kernel.bpf.Ebpf;
 import braid.kernel.filter.BridgeBypass;
 import braid.kernel.filter.RedirectObstacles;
-import braid.kernel.jextract.Sys;
-import braid.kernel.sys.Linux;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,14 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What [RedirectObstacles] finds on a NIC and on its TAP.
 @Tag("real")
 class RedirectObstacleTest {
-  // linux/bpf.h
-  private static final int PROG_ATTACH = 8;
-  private static final int CLASSIFIER = 3;
-  static final int TCX_INGRESS = 46;
-  private static final int TCX_EGRESS = 47;
-  private static final long[] RETURN_ZERO = {0xb7, 0x95};
-
   private final Namespace space = new Namespace("obstacle");
+  private final List<Fd> programs = new ArrayList<>();
 
   @BeforeEach
   void addInterfaces() {
@@ -39,6 +28,7 @@ class RedirectObstacleTest {
 
   @AfterEach
   void end() {
+    programs.forEach(Fd::close);
     space.close();
   }
 
@@ -61,23 +51,20 @@ class RedirectObstacleTest {
 
   @Test
   void aTcxProgramIsNamedUnlessBothPathsRunIt() {
-    int result = attachTcx("eth0", TCX_INGRESS);
-    assumeTrue(result != -Sys.EINVAL(), "tcx needs Linux 6.6");
-    assertThat(result).isZero();
+    attachTcx("eth0", TcxProgram.INGRESS);
     assertThat(obstacle()).isEmpty();
-    assertThat(attachTcx("tap", TCX_EGRESS)).isZero();
+    attachTcx("tap", TcxProgram.EGRESS);
     assertThat(obstacle()).startsWith("tap has a tcx program at its egress");
-    assertThat(attachTcx("tap", TCX_INGRESS)).isZero();
+    attachTcx("tap", TcxProgram.INGRESS);
     assertThat(obstacle()).startsWith("tap has a tcx program at its ingress");
-    assertThat(attachTcx("eth0", TCX_EGRESS)).isZero();
+    attachTcx("eth0", TcxProgram.EGRESS);
     assertThat(obstacle()).startsWith("eth0 has a tcx program at its egress");
   }
 
   @Test
   void aTcxProgramAtTheUplinkRulesTheBypassOut() {
     assertThat(bypassObstacle()).isEmpty();
-    int result = attachTcx("eth0", TCX_INGRESS);
-    assumeTrue(result != -Sys.EINVAL(), "tcx needs Linux 6.6");
+    attachTcx("eth0", TcxProgram.INGRESS);
     assertThat(bypassObstacle()).startsWith("eth0 has a tcx program");
   }
 
@@ -87,17 +74,8 @@ class RedirectObstacleTest {
             .obstacle());
   }
 
-  private int attachTcx(String name, int hook) {
-    return inside(netlink -> attachTcx(netlink.requireLink(name).index(), hook));
-  }
-
-  static int attachTcx(int index, int hook) {
-    try (Arena arena = Arena.ofConfined();
-        Fd program = Ebpf.load(CLASSIFIER, RETURN_ZERO, "load a program")) {
-      MemorySegment request =
-          arena.allocateFrom(ValueLayout.JAVA_INT, index, program.number(), hook);
-      return Linux.bpf(PROG_ATTACH, request.address(), (int) request.byteSize());
-    }
+  private void attachTcx(String name, int hook) {
+    programs.add(TcxProgram.attach(space.name(), name, hook));
   }
 
   private String obstacle() {

@@ -181,7 +181,7 @@ final class BypassFilters implements AutoCloseable {
     if (!against.isEmpty()) {
       obstruct(against);
     } else if (Clock.SYSTEM.nanos() - retryAt >= 0
-        && (changed || !filtered || !obstacle.isEmpty())) {
+        && (changed || !filtered || !obstacle.isEmpty() || kernel.hasTcx())) {
       tryFilters();
     }
     if (!obstacle.isEmpty()) {
@@ -275,10 +275,6 @@ final class BypassFilters implements AutoCloseable {
       // An earlier process, or `filter-borrowed`, may have left them at the TAP.
       Set<Station> known = Set.copyOf(stations);
       move(next.stream().filter(it -> !known.contains(it)).toList(), links.tap, links.uplink);
-    }
-    if (stations.isEmpty()) {
-      // The kernel does not announce a tcx program, so each loan looks for one.
-      suspect.set(true);
     }
     stations = next;
     receivesAll = all;
