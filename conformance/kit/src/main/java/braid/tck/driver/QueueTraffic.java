@@ -81,8 +81,9 @@ public abstract sealed class QueueTraffic implements AutoCloseable
     return 0;
   }
 
-  /// Stops waiting for work that the device was allowed to drop, and has.
-  void excuseLoss() {}
+  /// Stops waiting for work for which this queue owes no notification: the device has legally
+  /// dropped it, or has used another queue.
+  void discountUnannounced() {}
 
   /// Descriptors that a buffer takes in the ring.
   int entries() {
@@ -232,7 +233,7 @@ public abstract sealed class QueueTraffic implements AutoCloseable
           pending() > 0 ? what : "a frame at the far end",
           () -> {
             look.run();
-            excuseLoss();
+            discountUnannounced();
             return pending() + inTransit() < before;
           });
     }

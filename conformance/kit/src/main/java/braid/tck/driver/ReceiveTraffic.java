@@ -85,7 +85,7 @@ public final class ReceiveTraffic extends QueueTraffic {
   /// No rule makes a device keep a frame while it waits for a translation. A probe behind the frame
   /// shows whether it has, however slow the device is.
   @Override
-  void excuseLoss() {
+  void discountUnannounced() {
     if (ring.index() > 0 && !queue().hasUsed() && driver.rx(0).queue().hasUsed()) {
       // The frame may be there, and then this queue owes no notification.
       reap();
