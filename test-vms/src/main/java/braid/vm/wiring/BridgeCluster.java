@@ -6,6 +6,7 @@ import braid.vm.Testbed;
 import braid.vm.TestbedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 
 /// A [DefaultCluster] of three hosts with their LAN port in the bridge `vmbr0`, and a cluster
@@ -19,7 +20,12 @@ public record BridgeCluster(Testbed testbed, DefaultCluster nodes) {
 
   /// Starts one whose bridges are not protected yet.
   public static BridgeCluster start(Testbed testbed) {
-    DefaultCluster nodes = DefaultCluster.start(testbed, Topology.BRIDGE);
+    return start(testbed, _ -> {});
+  }
+
+  /// The same, with `edit` applied to each host after the configuration is installed.
+  public static BridgeCluster start(Testbed testbed, Consumer<Machine> edit) {
+    DefaultCluster nodes = DefaultCluster.start(testbed, Topology.BRIDGE, edit);
     Namespace alpha = nodes.alpha().network();
     alpha.ip("link", "set", "eth0", "address", mac(alpha, BRIDGE));
     return new BridgeCluster(testbed, nodes);

@@ -47,7 +47,10 @@ public final class ReachRun {
   /// @param debian see [Setting#all]
   ReachRun(Testbed testbed, boolean debian) {
     this.debian = debian;
-    cluster = BridgeCluster.start(testbed);
+    cluster =
+        debian
+            ? BridgeCluster.start(testbed, ReachRun::turnBeaconsOff)
+            : BridgeCluster.start(testbed);
     List<Machine> machines = cluster.nodes().hosts();
     braid =
         new Site(
@@ -63,6 +66,12 @@ public final class ReachRun {
     }
     HOSTS.forEach(this::protect);
     cluster.awaitHealthy();
+  }
+
+  /// Beacons find a port silent after 25 ms. In user-mode Linux all nodes, switches and stations
+  /// share one processor, and a bridge would fail over in the middle of an exchange.
+  private static void turnBeaconsOff(Machine host) {
+    host.shell("sed -i 's/packet: auto/&, beacons: off, network: lan/' " + Machine.CONFIGURATION);
   }
 
   /// Runs in a Debian kernel.
