@@ -28,7 +28,7 @@ package_fingerprint() {
 build_package() {
   local stamp=$ROOT/target/package.fingerprint
   remove_jars_of_other_commits
-  refresh_jdk
+  with_cache_lock refresh_jdk
   build_app
   if [ "$(cat "$stamp" 2>/dev/null)" = "$(package_fingerprint)" ]; then
     say "up to date: $(echo "$ROOT"/target/braid_*.deb)"

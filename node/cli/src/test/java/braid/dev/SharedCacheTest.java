@@ -46,6 +46,20 @@ class SharedCacheTest {
   }
 
   @Test
+  void thePackageUpdatesTheJdkUnderTheLockAndBuildsWithoutIt() throws IOException {
+    String script =
+        """
+        source "$ROOT/dev.d/package.sh"
+        remove_jars_of_other_commits() { :; }
+        refresh_jdk() { lock; }
+        build_app() { lock; exit; }
+        build_package
+        """;
+
+    assertThat(run(script)).isEqualTo("held\nfree\n");
+  }
+
+  @Test
   void theHolderDoesNotWaitForItself() throws IOException {
     String impatient = "flock() { command flock -n \"$@\"; }\n";
 
