@@ -143,17 +143,17 @@ final class ConformanceDriver implements Callable<Integer> {
   }
 
   private JudgedDriver prepare(List<Case> tests) {
-    QemuCommand command = qemu.command();
-    if (command == null && socket == null) {
+    boolean startsQemu = qemu.namesGuest();
+    if (!startsQemu && socket == null) {
       throw new ConfigException(
           "braid conformance driver",
           "there is no guest",
           "Give --kernel, --disk, QEMU's arguments after '--', or --socket");
     }
-    if (command != null && connect) {
+    if (startsQemu && connect) {
       throw new ConfigException("--connect", "the kit starts QEMU itself", "Omit this option");
     }
-    if (command != null && start != null) {
+    if (startsQemu && start != null) {
       throw new ConfigException("--start", "the kit starts QEMU itself", "Choose one of them");
     }
     Effort wanted = effort.effort();
@@ -164,11 +164,10 @@ final class ConformanceDriver implements Callable<Integer> {
     long withdrawn = BootPlan.features(without);
     refuseWithdrawal(packed, "--packed", "PACKED", withdrawn);
     refuseWithdrawal(translated, "--translated", "ACCESS_PLATFORM", withdrawn);
-    if (command != null) {
-      command.check(withdrawn, translated);
-    }
     JudgedDriver.Boot boot = null;
-    if (command != null) {
+    if (startsQemu) {
+      QemuCommand command = qemu.command();
+      command.check(withdrawn, translated);
       boot = new JudgedDriver.Qemu(command, options.newLog());
     } else if (start != null) {
       boot = new JudgedDriver.Shell(start, options.newLog());

@@ -60,10 +60,10 @@ public final class QemuOptions {
   /// Made by picocli.
   public QemuOptions() {}
 
-  /// Returns the command, or null if no option names a guest.
+  /// Returns whether an option names a guest, for which the kit starts QEMU.
   ///
-  /// @throws braid.tck.program.StartException if QEMU is missing
-  public @Nullable QemuCommand command() {
+  /// @throws ConfigException if the transport is unknown, or has no such guest
+  public boolean namesGuest() {
     List<String> named =
         Objects.requireNonNull(spec).findOption("--transport").originalStringValues();
     if (transport == null && !named.isEmpty()) {
@@ -74,14 +74,19 @@ public final class QemuOptions {
               .map(String::valueOf)
               .collect(Collectors.joining(", ", "Choose from ", "")));
     }
-    GuestImage image = imageOptions.image();
-    if (image.isEmpty() && arguments.isEmpty()) {
-      if (transport != null) {
-        throw new ConfigException(
-            "--transport " + transport, "the kit does not start QEMU", "Give --kernel or --disk");
-      }
-      return null;
+    boolean guest = !imageOptions.image().isEmpty() || !arguments.isEmpty();
+    if (!guest && transport != null) {
+      throw new ConfigException(
+          "--transport " + transport, "the kit does not start QEMU", "Give --kernel or --disk");
     }
+    return guest;
+  }
+
+  /// Returns the command for the guest of [#namesGuest].
+  ///
+  /// @throws braid.tck.program.StartException if QEMU is missing
+  public QemuCommand command() {
+    GuestImage image = imageOptions.image();
     // A whole command line may be pasted after '--'.
     if (!arguments.isEmpty() && arguments.getFirst().matches("(.*/)?qemu-(system-\\w+|kvm)")) {
       return new QemuCommand(

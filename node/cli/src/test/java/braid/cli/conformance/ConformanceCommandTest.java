@@ -227,7 +227,8 @@ class ConformanceCommandTest {
         "device --socket out --gateway --isolated --echo|Choose one of them",
         "driver --transport usb -- -m 1G|Choose from pci, mmio, mmio-legacy, ccw",
         "driver --socket s --start 'echo no; exit 3'|the front-end ended with exit code 3 (its last output: no)",
-        "driver --start true -- -m 1G|Choose one of them",
+        "driver --start true --qemu no-qemu -- -m 1G|Choose one of them",
+        "driver --without NONSENSE --qemu no-qemu -- -m 1G|no such optional feature",
         "device --socket out --duration -1|out of range",
         "device --socket out --only 'generated sessions, split ring: traffic is intact with size=71'|no test has that",
         "driver|there is no guest"
